@@ -89,6 +89,7 @@ final class BrokerDecisions {
         }
         List<MetadataRecord> records = new ArrayList<>(
                 UnusedShards.removals(image, shard -> shard.replicas().contains(id)));
+        records.addAll(UnusedShards.evacuations(image, id));
         long replicas =
                 image.shards().stream().filter(s -> s.replicas().contains(id)).count() - records.size();
         if (!broker.get().fenced() || replicas > 0) {

@@ -107,6 +107,13 @@ final class MoveDecisions {
         return shard.withReplicas(replicas, adding, removing);
     }
 
+    /** Starts a move of a shard whose leader is a settled replica, and completes it if no replica must catch up. */
+    static ShardImage keepingLeader(ShardImage shard, List<Integer> target, ClusterImage image) {
+        ShardImage moving = towards(shard, target);
+        return completeIfReady(
+                ledBy(shard, moving, new Elections.Elected(moving.leader(), moving.isr())), Elections.of(image));
+    }
+
     /** Returns whether the shard is moving and all replicas being added are in sync. */
     static boolean canComplete(ShardImage shard) {
         return shard.moving() && shard.isr().containsAll(shard.adding());

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -22,16 +23,27 @@ final class PinnedShards {
     /** Pool ids are never reused. The highest ones are reserved for shared pools. */
     private static final int POOL_ID_LIMIT = ShardImage.MAX_POOLS - 1024;
 
+    /** Leaves enough ids for the highest value of {@code max.pinned.shards}. */
+    static final int REUSE_FROM_POOL_ID = ShardImage.MAX_POOLS / 2;
+
     private final ClusterImage image;
     private final PoolAllocator pools;
     private final int limit;
     private final Map<List<Integer>, Integer> byReplicas = new HashMap<>();
+
+    /** The unused shards that can move to another list, by id. */
+    private final TreeMap<Integer, ShardImage> spare = new TreeMap<>();
+
     private int count;
 
     PinnedShards(ClusterImage image, PoolAllocator pools, int limit) {
         this.image = image;
         this.pools = pools;
         this.limit = limit;
+        if (areReused(image)) {
+            spare.putAll(UnusedShards.in(image));
+            spare.values().removeIf(shard -> !shard.settledReplicas().contains(shard.leader()));
+        }
         for (ShardImage shard : in(image)) {
             // A shard that is still following a partition to the same list depends on its old brokers.
             byReplicas.merge(
@@ -43,6 +55,11 @@ final class PinnedShards {
                             : first);
             count++;
         }
+    }
+
+    /** Returns whether unused shards are kept and moved to new lists, so that clients cannot use up the remaining ids. */
+    static boolean areReused(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.SHARD_REUSE && image.nextPoolId() >= REUSE_FROM_POOL_ID;
     }
 
     static List<ShardImage> in(ClusterImage image) {
@@ -62,8 +79,10 @@ final class PinnedShards {
         Set<List<Integer>> distinct = new LinkedHashSet<>(lists);
         distinct.forEach(replicas -> checkReplicas(replicas, current));
         long more = distinct.stream()
-                .filter(replicas -> !byReplicas.containsKey(replicas))
-                .count();
+                        .filter(replicas ->
+                                !byReplicas.containsKey(replicas) || spare.containsKey(byReplicas.get(replicas)))
+                        .count()
+                - spare.size();
         if (more > 0 && count + more > limit) {
             throw Errors.POLICY_VIOLATION.exception("each distinct replica list needs a pinned shard, and "
                     + (count + more) + " would exceed " + PoolPolicy.MAX_PINNED_SETTING + "=" + limit
@@ -120,10 +139,18 @@ final class PinnedShards {
 
     /** Returns the shard for a list that has passed the check. */
     int shardFor(List<Integer> replicas) {
-        return byReplicas.computeIfAbsent(replicas, unused -> {
+        if (!byReplicas.containsKey(replicas) && !spare.isEmpty()) {
+            ShardImage reused = spare.firstEntry().getValue();
+            pools.movePinned(reused, replicas);
+            byReplicas.remove(reused.target(), reused.id());
+            byReplicas.put(replicas, reused.id());
+        }
+        int id = byReplicas.computeIfAbsent(replicas, unused -> {
             count++;
             return pools.createPinned(replicas);
         });
+        spare.remove(id);
+        return id;
     }
 
     /** Places new partitions, whose lists have passed the check. */

@@ -75,6 +75,14 @@ final class PoolAllocator {
         return ShardImage.id(id, 0);
     }
 
+    /** Moves an unused pinned shard, whose leader is a settled replica, to another list of any length. */
+    void movePinned(ShardImage shard, List<Integer> replicas) {
+        PoolImage pool = new PoolImage(shard.poolId(), PoolClass.PINNED, replicas.size(), false, 1);
+        changedPools.put(pool.id(), pool);
+        records.add(MetadataRecord.PoolChanged.of(pool));
+        records.add(new MetadataRecord.ShardChanged(MoveDecisions.keepingLeader(shard, replicas, image)));
+    }
+
     /** Returns why there can be no pool of this class and replication factor, or empty if {@link #obtain} succeeds. */
     Optional<ApiError> check(PoolClass poolClass, int factor) {
         return find(poolClass, factor).isPresent() ? Optional.empty() : checkReplication(factor);

@@ -1,8 +1,11 @@
 package io.braid.controller;
 
+import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.EmptyPools;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ public final class UnusedShards {
         checkAtNs = nowNs;
     }
 
-    /** Returns a removal if one is due. A leaderless shard does not wait, because it raises alerts and blocks backups. */
+    /** Returns a removal if one is due. A leaderless shard does not wait, because it raises alerts. */
     public Optional<Command.RemoveShards> due(ClusterImage image, long nowNs) {
         if (nowNs - checkAtNs < 0) {
             return Optional.empty();
@@ -36,8 +39,8 @@ public final class UnusedShards {
         unusedSinceNs.keySet().retainAll(unused.keySet());
         unused.keySet().forEach(id -> unusedSinceNs.putIfAbsent(id, nowNs));
         List<Integer> due = unused.values().stream()
-                .filter(shard ->
-                        shard.leader() == ShardImage.NO_LEADER || nowNs - unusedSinceNs.get(shard.id()) >= GRACE_NS)
+                .filter(shard -> shard.leader() == ShardImage.NO_LEADER
+                        || (!PinnedShards.areReused(image) && nowNs - unusedSinceNs.get(shard.id()) >= GRACE_NS))
                 .map(ShardImage::id)
                 .toList();
         return due.isEmpty() ? Optional.empty() : Optional.of(new Command.RemoveShards(due));
@@ -57,7 +60,31 @@ public final class UnusedShards {
                 .toList();
     }
 
-    private static Map<Integer, ShardImage> in(ClusterImage image) {
+    /**
+     * Restarts on other brokers the shards of empty shared pools whose only replica is being unregistered. A move cannot
+     * do that, because it needs a leader.
+     */
+    static List<MetadataRecord> evacuations(ClusterImage image, int brokerId) {
+        List<BrokerImage> running =
+                image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
+        if (image.metadataVersion() < MetadataVersion.SHARD_REUSE || running.isEmpty()) {
+            return List.of();
+        }
+        Set<Integer> offline = EmptyPools.offlineShards(image);
+        List<MetadataRecord> records = new ArrayList<>();
+        for (ShardImage shard : image.shards()) {
+            if (offline.contains(shard.id())
+                    && !image.isPinned(shard.id())
+                    && shard.settledReplicas().equals(List.of(brokerId))) {
+                int to = running.get(records.size() % running.size()).id();
+                records.add(new MetadataRecord.ShardChanged(
+                        shard.withReplicas(List.of(to)).with(List.of(to), to)));
+            }
+        }
+        return records;
+    }
+
+    static Map<Integer, ShardImage> in(ClusterImage image) {
         Map<Integer, ShardImage> unused = new TreeMap<>();
         PinnedShards.in(image).forEach(shard -> unused.put(shard.id(), shard));
         if (!unused.isEmpty()) {

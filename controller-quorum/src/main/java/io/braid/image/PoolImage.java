@@ -32,9 +32,10 @@ public record PoolImage(
                 id, poolClass, replicationFactor, rackAware, count, wantedReplicationFactor, uncleanElection);
     }
 
-    /** Returns a copy with new settings. The target replication factor never decreases. */
+    /** Returns a copy with new settings. The target replication factor decreases only when a pinned shard is reused for a shorter list. */
     public PoolImage with(int newReplicationFactor, int wanted, boolean nowUnclean) {
-        int most = Math.max(wantedReplicationFactor, Math.max(wanted, newReplicationFactor));
+        boolean shortened = poolClass == PoolClass.PINNED && wanted < replicationFactor;
+        int most = Math.max(shortened ? 0 : wantedReplicationFactor, Math.max(wanted, newReplicationFactor));
         return new PoolImage(id, poolClass, newReplicationFactor, rackAware, shardCount, most, nowUnclean);
     }
 }

@@ -229,6 +229,54 @@ class PartitionMovesTest {
     }
 
     @Test
+    void changingReplicaListsCannotUseUpTheIds() {
+        ClusterImage now = image().apply(
+                        image().version() + 1,
+                        List.of(new MetadataRecord.PoolRemoved(PinnedShards.REUSE_FROM_POOL_ID)));
+        int firstId = now.nextPoolId();
+        for (List<List<Integer>> lists : List.of(
+                List.of(List.of(1, 2), List.of(2, 3)),
+                List.of(List.of(3, 1), List.of(1, 2)),
+                List.of(List.of(3), List.of(2)),
+                List.of(List.of(3, 2, 1), List.of(1, 2, 3)))) {
+            now = after(
+                    now,
+                    new Command.CreateTopics(List.of(newTopic("a", 2, Map.of()).withAssignment(lists)), POLICY, false));
+            for (int partition = 0; partition < 2; partition++) {
+                ShardImage shard = now.shardOf(now.topic("a").orElseThrow(), partition);
+                assertThat(shard.target()).isEqualTo(lists.get(partition));
+                assertThat(shard.isr()).contains(shard.leader());
+                assertThat(now.pool(shard.poolId()).orElseThrow().wantedReplicationFactor())
+                        .isEqualTo(shard.target().size());
+            }
+            now = after(now, new Command.DeleteTopics(List.of(Command.TopicRef.named("a"))));
+            UnusedShards unused = new UnusedShards(0);
+            assertThat(unused.due(now, 0)).isEmpty();
+            assertThat(unused.due(now, UnusedShards.GRACE_NS)).isEmpty();
+        }
+        assertThat(now.nextPoolId()).isEqualTo(firstId + 2);
+    }
+
+    private static ClusterImage after(ClusterImage image, Command command) {
+        return image.apply(
+                image.version() + 1,
+                Decisions.decide(command, image, image.version() + 1).records());
+    }
+
+    @Test
+    void emptyPoolDoesNotBlockRemovalOfALostBroker() {
+        brokers.join(4);
+        create(NewTopic.of(Uuid.randomUuid(), "scratch", 4, 1, Map.of()));
+        brokers.fence(4);
+        assertThat(apply(new Command.UnregisterBroker(4)).ok()).isFalse();
+        delete("scratch");
+        assertThat(apply(new Command.UnregisterBroker(4)).ok()).isTrue();
+        assertThat(image().shards())
+                .allMatch(shard -> shard.isr().contains(shard.leader())
+                        && !shard.replicas().contains(4));
+    }
+
+    @Test
     void onlyUsedShardBlocksBrokerRemoval() {
         brokers.join(4);
         move(new MoveStep.ToReplicas(List.of(4)));

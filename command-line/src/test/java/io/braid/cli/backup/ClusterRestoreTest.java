@@ -10,6 +10,7 @@ import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
+import io.braid.image.EmptyPools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,39 @@ class ClusterRestoreTest {
     @BeforeEach
     void createStore() throws IOException {
         store = Files.createDirectory(dir.resolve("store"));
+    }
+
+    @Test
+    void offlineShardOfADeletedTopicBlocksNeitherBackupsNorQueues() throws Exception {
+        String point;
+        try (var source = TestCluster.inThisJvm(dir.resolve("source"), 3, BackupSupport.settings(store))) {
+            TestNode node = source.node(1);
+            braid(node, "topics create scratch --partitions 3 --replication-factor 1");
+            source.createTopic("jobs", 1, Map.of());
+            braid(node, "queues configure workers --config share.auto.offset.reset=earliest");
+            try (var producer = node.producer()) {
+                producer.send(record("jobs", 0, "job")).get();
+            }
+            reject(node, 1, count -> count > 0);
+            source.take(3).close();
+            WAIT.until(() -> new TestMoves(node).image().broker(3).orElseThrow().fenced());
+            assertThat(EmptyPools.offlineShards(new TestMoves(node).image())).isEmpty();
+            braid(node, "topics delete scratch");
+
+            braid(node, "queues redrive workers");
+            point = BackupSupport.create(node);
+        }
+        try (var restored = restore(point, 1);
+                var producer = restored.node(1).producer()) {
+            assertThat(read(restored.node(1), "jobs", 0).values()).containsExactly("job");
+            braid(restored.node(1), "topics create scratch --partitions 3 --replication-factor 1");
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                assertThat(producer.send(record("scratch", partition, "new"))
+                                .get()
+                                .offset())
+                        .isZero();
+            }
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.EmptyPools;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import io.braid.image.Relocations;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,7 +68,12 @@ final class BackupAttempt {
     }
 
     RestorePoint run() throws IOException, InterruptedException {
+        // A restore creates these shards empty. If one gets a leader during the cut, the attempt fails.
+        Set<Integer> omitted = EmptyPools.offlineShards(before);
         for (ShardImage shard : before.shards()) {
+            if (omitted.contains(shard.id())) {
+                continue;
+            }
             if (shard.leader() == ShardImage.NO_LEADER) {
                 throw new IOException("shard " + shard.id() + " has no leader; see braid health");
             }

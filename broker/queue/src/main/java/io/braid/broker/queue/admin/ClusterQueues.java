@@ -15,6 +15,7 @@ import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStatus;
 import io.braid.image.ClusterImage;
+import io.braid.image.EmptyPools;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.netty.channel.ConnectTimeoutException;
@@ -220,7 +221,11 @@ public final class ClusterQueues {
                 .map(TopicImage::shardIds)
                 .orElse(List.of());
         if (topics.isEmpty()) {
-            return withState.stream().map(ClusterQueues::newShard).toList();
+            Set<Integer> withoutQueues = EmptyPools.offlineShards(image);
+            return withState.stream()
+                    .filter(id -> !withoutQueues.contains(id))
+                    .map(ClusterQueues::newShard)
+                    .toList();
         }
         Map<Integer, Shard> shards = new HashMap<>();
         for (Uuid topic : topics) {
