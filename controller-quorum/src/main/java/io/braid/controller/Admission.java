@@ -30,4 +30,21 @@ public final class Admission {
         }
         return Optional.empty();
     }
+
+    /**
+     * Decides a command with a mirror link's credentials in advance, because the Raft log also stores rejected commands.
+     * Returns empty if the command has no credentials, would succeed, or is a retry of a successful command.
+     */
+    public static Optional<CommandResult> rejectionOfCredentials(Proposal proposal, MetadataState state) {
+        boolean hasCredentials = proposal.command() instanceof Command.Mirror mirror
+                && (mirror.change() instanceof MirrorChange.CreateLink
+                        || (mirror.change() instanceof MirrorChange.AlterLink alter
+                                && alter.source().isPresent()));
+        if (!hasCredentials) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                        state.requests().knownResult(proposal.id()).orElseGet(() -> state.preview(proposal.command())))
+                .filter(result -> !result.ok());
+    }
 }

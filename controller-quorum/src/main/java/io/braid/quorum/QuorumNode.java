@@ -134,8 +134,9 @@ public final class QuorumNode implements AutoCloseable {
         if (!stateMachine.leads()) {
             return CompletableFuture.completedFuture(notController());
         }
-        Optional<CommandResult> rejection =
-                Admission.rejection(proposal.command(), image()).or(() -> space.rejection(proposal.command()));
+        Optional<CommandResult> rejection = Admission.rejection(proposal.command(), image())
+                .or(() -> Admission.rejectionOfCredentials(proposal, stateMachine.state()))
+                .or(() -> space.rejection(proposal.command()));
         if (rejection.isPresent()) {
             return CompletableFuture.completedFuture(rejection.get());
         }

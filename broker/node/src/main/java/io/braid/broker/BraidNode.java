@@ -278,7 +278,12 @@ public final class BraidNode implements AutoCloseable {
     private AdminServer startAdmin(HostPort address, NodeMetrics metrics, NodeSecurity security) throws IOException {
         try {
             return AdminServer.start(
-                    address.toBind(), metrics::scrape, this::notReady, this::failure, security.admin());
+                    address.toBind(),
+                    metrics::scrape,
+                    security.metrics(),
+                    this::notReady,
+                    this::failure,
+                    security.admin());
         } catch (IOException e) {
             if (!config.hasOptionalAdminPort() || address.port() == 0) {
                 throw e;

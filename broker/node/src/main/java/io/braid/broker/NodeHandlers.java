@@ -277,7 +277,9 @@ final class NodeHandlers implements AutoCloseable {
                         logDirs,
                         quorum::info,
                         new InitProducerIdHandler(
-                                authorizer, producerIds, new CoordinatedProducers(transactions.coordinator())),
+                                authorizer,
+                                producerIds,
+                                new CoordinatedProducers(transactions.coordinator(), ChangeAudit::writeForcedAbort)),
                         background)
                 .addTo(builder);
         builder.kafka(ApiKeys.PRODUCE, produce)

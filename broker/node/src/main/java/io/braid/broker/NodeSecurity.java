@@ -4,7 +4,9 @@ import io.braid.broker.authentication.InitialUsers;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SaslKeys;
+import io.braid.broker.http.MetricsLogin;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
@@ -27,7 +29,11 @@ import java.util.Optional;
  * @param users the users to create in a cluster that has none
  */
 record NodeSecurity(
-        ClusterTls.Ports peers, List<ListenerSecurity> clients, ListenerSecurity admin, InitialUsers users) {
+        ClusterTls.Ports peers,
+        List<ListenerSecurity> clients,
+        ListenerSecurity admin,
+        MetricsLogin metrics,
+        InitialUsers users) {
 
     NodeSecurity {
         clients = List.copyOf(clients);
@@ -65,6 +71,7 @@ record NodeSecurity(
                 ClusterTls.of(config, files),
                 clients,
                 of(ListenerConfig.ofAdmin(config.values()), files),
+                MetricsLogin.read(config.values().get(NodeKeys.METRICS_PASSWORD_FILE)),
                 InitialUsers.read(
                         config.values().get(SaslKeys.INITIAL_USERS),
                         config.values().get(SaslKeys.INITIAL_USERS_INLINE)));

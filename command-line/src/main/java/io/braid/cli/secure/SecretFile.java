@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
@@ -16,12 +17,11 @@ public final class SecretFile {
 
     private SecretFile() {}
 
-    /** Replaces the file with one that only its owner can read, setting the permissions before writing content. */
+    /** Replaces the file with one that only its owner can read from the moment of its creation. */
     public static void write(Path file, String text) throws IOException {
         Files.deleteIfExists(file);
-        Files.createFile(file);
-        if (Files.getFileStore(file).supportsFileAttributeView("posix")) {
-            Files.setPosixFilePermissions(file, OWNER_ONLY);
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         }
         Files.writeString(file, text);
     }

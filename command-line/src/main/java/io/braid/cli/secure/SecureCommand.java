@@ -39,6 +39,7 @@ public final class SecureCommand implements Callable<Integer> {
     private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825); // some clients reject a longer validity
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
+    private static final String METRICS_PASSWORD = "metrics.password";
 
     @Parameters(
             paramLabel = "HOST",
@@ -91,6 +92,9 @@ public final class SecureCommand implements Callable<Integer> {
         CertificateAuthority cluster = authority("cluster-authority");
         if (fresh) {
             createAdministrator(clients.identity());
+        }
+        if (!Files.exists(directory.resolve(METRICS_PASSWORD))) {
+            SecretFile.write(directory.resolve(METRICS_PASSWORD), SecretFile.newPassword());
         }
         for (int i = 0; i < hosts.size(); i++) {
             createNodeFiles(i + 1, hosts.get(i), clients, cluster);
@@ -151,11 +155,9 @@ public final class SecureCommand implements Callable<Integer> {
         Files.writeString(own.resolve("node.pem"), forNodes.certificatePem());
         Files.writeString(
                 own.resolve("cluster-authority.pem"), cluster.identity().certificatePem());
-        Files.copy(
-                directory.resolve("users.properties"),
-                own.resolve("users.properties"),
-                java.nio.file.StandardCopyOption.REPLACE_EXISTING,
-                java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        for (String shared : List.of("users.properties", METRICS_PASSWORD)) {
+            SecretFile.write(own.resolve(shared), Files.readString(directory.resolve(shared)));
+        }
         Path configuration = own.resolve("node.properties");
         if (!Files.exists(configuration)) {
             Files.writeString(
@@ -185,6 +187,7 @@ public final class SecureCommand implements Callable<Integer> {
                 sasl.initial.users.file=%3$s/users.properties
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 super.users=User:admin
+                metrics.password.file=%3$s/metrics.password
                 ssl.keystore.type=PEM
                 ssl.keystore.location=%3$s/clients.pem
                 cluster.tls.key.file=%3$s/node.key
@@ -217,6 +220,8 @@ public final class SecureCommand implements Callable<Integer> {
                 "    braid topics list --bootstrap " + bracketed(hosts.get(0)) + ":9092 --command-config " + client);
         console.line("Open the console as admin, with the password from " + client + ":");
         console.line("    https://" + bracketed(hosts.get(0)) + ":9644");
+        console.line("Scrape /metrics there as the user metrics, with the password from "
+                + directory.resolve(METRICS_PASSWORD) + ".");
         console.line("Connect with kcat or another librdkafka client:");
         console.line("    kcat -L -b " + bracketed(hosts.get(0))
                 + ":9092 -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN"

@@ -66,7 +66,14 @@ class SecureCommandTest {
             SecuredConsole web = new SecuredConsole(node, made());
             assertThat(web.asAdministrator("/v1/topics/t")).isEqualTo(200);
             assertThat(web.asStranger("/v1/topics/t")).isEqualTo(401);
-            assertThat(web.withoutTls("/metrics")).isEqualTo(200);
+            assertThat(web.withoutTls("/healthz")).isEqualTo(200);
+
+            String password = Files.readString(made().resolve("metrics.password"));
+            assertThat(web.withoutTls("/metrics")).isEqualTo(401);
+            assertThat(web.asStranger("/metrics")).isEqualTo(401);
+            assertThat(web.as("metrics", password + "x", "/metrics")).isEqualTo(401);
+            assertThat(web.as("metrics", password, "/metrics")).isEqualTo(200);
+            assertThat(web.as("metrics", password, "/v1/topics")).isEqualTo(401);
         }
     }
 
@@ -75,7 +82,10 @@ class SecureCommandTest {
         secure("a.example");
         Path node = made().resolve("a.example");
         List<Path> kept = List.of(
-                made().resolve("authority.pem"), made().resolve("client.properties"), node.resolve("node.properties"));
+                node.resolve("metrics.password"),
+                made().resolve("authority.pem"),
+                made().resolve("client.properties"),
+                node.resolve("node.properties"));
         List<String> before = new ArrayList<>();
         for (Path file : kept) {
             before.add(Files.readString(file));

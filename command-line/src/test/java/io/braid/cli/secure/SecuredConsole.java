@@ -31,8 +31,11 @@ final class SecuredConsole {
         if (!password.find()) {
             throw new AssertionError("no password in client.properties");
         }
-        String login =
-                Base64.getEncoder().encodeToString(("admin:" + password.group(1)).getBytes(StandardCharsets.UTF_8));
+        return as("admin", password.group(1), path);
+    }
+
+    int as(String user, String password, String path) throws Exception {
+        String login = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         return status(HttpRequest.newBuilder(URI.create("https://" + address + path))
                 .header("authorization", "Basic " + login));
     }

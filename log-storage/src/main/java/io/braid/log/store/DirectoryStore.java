@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -63,10 +65,25 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    private static void write(Content content, Path file) throws IOException {
+    /**
+     * Hides an object, which can contain records and credentials, from other users. A group that may write to the store
+     * can also read it, so that nodes can run as different users.
+     */
+    private Path createPrivate(Path file) throws IOException {
+        if (!root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return Files.createFile(file);
+        }
+        boolean shared = Files.getPosixFilePermissions(root).contains(PosixFilePermission.GROUP_WRITE);
+        return Files.createFile(
+                file,
+                PosixFilePermissions.asFileAttribute(
+                        PosixFilePermissions.fromString(shared ? "rw-r-----" : "rw-------")));
+    }
+
+    private void write(Content content, Path file) throws IOException {
         try (ReadableByteChannel in = content.channel();
                 TransferBuffer buffer = TransferBuffer.acquire();
-                ObjectFile out = new ObjectFile(Files.createFile(file), StandardOpenOption.WRITE)) {
+                ObjectFile out = new ObjectFile(createPrivate(file), StandardOpenOption.WRITE)) {
             long size = 0;
             for (boolean more = true; more; ) {
                 ByteBuffer chunk = buffer.bytes();

@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.ConfigEntry;
 import io.braid.broker.config.ListEdit;
+import io.braid.broker.config.QueueKeys;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
@@ -35,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class ConfigAlterer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAlterer.class);
+    private static final Set<String> DEAD_LETTER_KEYS =
+            Set.of(QueueKeys.DEAD_LETTER_TOPIC.name(), QueueKeys.DEAD_LETTER_COPY_RECORD.name());
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -138,7 +141,22 @@ public final class ConfigAlterer {
         return ConfigAccess.denied(authorizer, caller, AclOperation.ALTER_CONFIGS, resource)
                 .or(() -> malformed(alteration))
                 .or(() -> configs.validateResource(resource))
-                .or(() -> invalid(image, alteration));
+                .or(() -> invalid(image, alteration))
+                .or(() -> deadLetterTopic(image, alteration)
+                        .flatMap(topic -> ConfigAccess.deniedDeadLetters(
+                                authorizer, caller, topic, image.topic(topic).isPresent())));
+    }
+
+    /** Returns a group's resulting dead-letter topic if valid edits select that topic or the content of its records. */
+    private Optional<String> deadLetterTopic(ClusterImage image, Alteration alteration) {
+        if (alteration.resource().type() != ConfigResource.Type.GROUP
+                || alteration.edits().stream()
+                        .noneMatch(edit -> edit.kind() == Kind.SET.id() && DEAD_LETTER_KEYS.contains(edit.key()))) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(after(image, alteration).get(QueueKeys.DEAD_LETTER_TOPIC.name()))
+                .map(QueueKeys.DEAD_LETTER_TOPIC.type()::parse)
+                .filter(topic -> !topic.isEmpty());
     }
 
     private static Optional<ApiError> malformed(Alteration alteration) {

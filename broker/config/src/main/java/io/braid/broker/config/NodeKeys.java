@@ -93,6 +93,13 @@ public final class NodeKeys {
             "",
             "The address of the HTTP server, which serves the console at /, the [REST API](../guides/http.md) at"
                     + " /v1, and /metrics, /healthz and /readyz.");
+    public static final ConfigKey<String> METRICS_PASSWORD_FILE = key(
+            "metrics.password.file",
+            ConfigType.text(),
+            "",
+            "",
+            "A file with the password, of at least 16 characters, that /metrics requires from the user `metrics`."
+                    + " If empty, metrics are public.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
             listOf("a list of host names", true, name -> {
@@ -364,6 +371,7 @@ public final class NodeKeys {
                     ADVERTISED_INTER_BROKER_LISTENER,
                     ADMIN_LISTENER,
                     HTTP_HOST_NAMES,
+                    METRICS_PASSWORD_FILE,
                     HTTP_MEMORY_PERCENT)
             .section(
                     "Gateways",

@@ -64,6 +64,7 @@ public final class AdminServer implements AutoCloseable {
     private final List<Exchange> scrapers = new ArrayList<>();
 
     private final Scrape metrics;
+    private final MetricsLogin login;
     private final Supplier<Optional<String>> notReady;
     private final Supplier<Optional<String>> failure;
     private final boolean tlsEnabled;
@@ -76,11 +77,13 @@ public final class AdminServer implements AutoCloseable {
 
     private AdminServer(
             Scrape metrics,
+            MetricsLogin login,
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure,
             boolean tlsEnabled) {
         this.failure = failure;
         this.metrics = metrics;
+        this.login = login;
         this.notReady = notReady;
         this.tlsEnabled = tlsEnabled;
     }
@@ -99,24 +102,26 @@ public final class AdminServer implements AutoCloseable {
     public static AdminServer start(
             InetSocketAddress address,
             Scrape metrics,
+            MetricsLogin login,
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure,
             ListenerSecurity security)
             throws IOException {
-        return start(address, metrics, notReady, failure, security, CONNECTION_TIMEOUT);
+        return start(address, metrics, login, notReady, failure, security, CONNECTION_TIMEOUT);
     }
 
     /** Starts a server with a custom timeout for receiving a request, handling it and sending the response. */
     static AdminServer start(
             InetSocketAddress address,
             Scrape metrics,
+            MetricsLogin login,
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure,
             ListenerSecurity security,
             Duration timeout)
             throws IOException {
-        AdminServer admin =
-                new AdminServer(metrics, notReady, failure, security.tls().isPresent());
+        AdminServer admin = new AdminServer(
+                metrics, login, notReady, failure, security.tls().isPresent());
         ChannelFuture bound = new ServerBootstrap()
                 .group(admin.loop)
                 .channel(NioServerSocketChannel.class)
@@ -198,7 +203,7 @@ public final class AdminServer implements AutoCloseable {
         }
         try {
             if (request.path().equals("/metrics")) {
-                awaitScrape(exchange);
+                login.rejection(request).ifPresentOrElse(exchange::respond, () -> awaitScrape(exchange));
             } else {
                 threads.execute(() -> respond(List.of(exchange), () -> responseFor(request)));
             }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The policy for plaintext requests on a TLS listener. Metrics and health checks are public and are served; all other
+ * The policy for plaintext requests on a TLS listener. Metrics and health checks are exempt; all other
  * requests are directed to HTTPS. Stateless.
  */
 final class PlaintextPolicy {

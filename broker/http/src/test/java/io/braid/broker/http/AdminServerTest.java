@@ -48,7 +48,7 @@ class AdminServerTest {
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure)
             throws IOException {
-        return AdminServer.start(address, metrics, notReady, failure, ListenerSecurity.NONE);
+        return AdminServer.start(address, metrics, MetricsLogin.NONE, notReady, failure, ListenerSecurity.NONE);
     }
 
     private static HttpResponse<String> call(AdminServer server, String method, String path)
@@ -157,7 +157,8 @@ class AdminServerTest {
     private static AdminServer startWith(SslContext tls) throws IOException {
         ListenerSecurity security =
                 new ListenerSecurity(Optional.of(() -> tls), ListenerSecurity.PeerNames.ANONYMOUS, 0);
-        return AdminServer.start(ANY_PORT, w -> w.write("x 1\n"), Optional::empty, Optional::empty, security);
+        return AdminServer.start(
+                ANY_PORT, w -> w.write("x 1\n"), MetricsLogin.NONE, Optional::empty, Optional::empty, security);
     }
 
     @Test
@@ -224,7 +225,13 @@ class AdminServerTest {
     void connectionWithoutACompleteRequestTimesOut() throws IOException {
         Duration timeout = Duration.ofSeconds(3);
         try (AdminServer server = AdminServer.start(
-                        ANY_PORT, writer -> {}, Optional::empty, Optional::empty, ListenerSecurity.NONE, timeout);
+                        ANY_PORT,
+                        writer -> {},
+                        MetricsLogin.NONE,
+                        Optional::empty,
+                        Optional::empty,
+                        ListenerSecurity.NONE,
+                        timeout);
                 Socket silent = send(server, "");
                 Socket inItsHead = send(server, "GET /metr");
                 Socket inItsBody = send(server, "POST / HTTP/1.1\r\nContent-Length: 5\r\n\r\n");

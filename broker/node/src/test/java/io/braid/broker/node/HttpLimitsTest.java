@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.MetricsLogin;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.record.RecordParser;
 import io.braid.broker.node.TestHttpClient.Reply;
@@ -341,7 +342,12 @@ class HttpLimitsTest {
         String metrics = "#".repeat(2 * HttpLimits.MAX_PUBLIC_RESPONSE_BYTES); // more than socket buffers hold
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (AdminServer server = AdminServer.start(
-                anyPort, out -> out.write(metrics), Optional::empty, Optional::empty, ListenerSecurity.NONE)) {
+                anyPort,
+                out -> out.write(metrics),
+                MetricsLogin.NONE,
+                Optional::empty,
+                Optional::empty,
+                ListenerSecurity.NONE)) {
             for (int i = 0; i < 5; i++) {
                 readHead(send(server.localAddress().getPort(), "GET /metrics HTTP/1.0\r\n\r\n"));
             }

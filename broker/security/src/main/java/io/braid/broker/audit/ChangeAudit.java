@@ -34,6 +34,7 @@ public final class ChangeAudit implements RequestHandler {
             ApiKeys.EXPIRE_DELEGATION_TOKEN.id,
             ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id,
             ApiKeys.ELECT_LEADERS.id,
+            ApiKeys.WRITE_TXN_MARKERS.id,
             ApiKeys.ADD_RAFT_VOTER.id,
             ApiKeys.REMOVE_RAFT_VOTER.id,
             ApiKeys.UPDATE_FEATURES.id,
@@ -66,16 +67,29 @@ public final class ChangeAudit implements RequestHandler {
         write(caller, request.apiKey(), ChangeSummary.of(request), response);
     }
 
+    /** Logs that InitProducerId, which tools use to end a transaction, has aborted an open one. */
+    public static void writeForcedAbort(Caller caller, String transactionalId, long producerId) {
+        log(
+                caller,
+                ApiKeys.INIT_PRODUCER_ID.id,
+                "abort producer " + producerId + " of " + transactionalId,
+                Map.of(Errors.NONE, 1));
+    }
+
     private static void write(Caller caller, short api, String description, ApiMessage response) {
         Map<Errors, Integer> results = new EnumMap<>(Errors.class);
         results.putAll(ChangeSummary.results(response));
+        log(caller, api, description + ChangeSummary.created(response), results);
+    }
+
+    private static void log(Caller caller, short api, String description, Map<Errors, Integer> results) {
         AuditLog.LOG.info(
                 "event=change principal={} address={} client={} request={} what={} results={}",
                 AuditLog.quoted(caller.principal().toString()),
                 caller.remoteAddress().getAddress().getHostAddress(),
                 AuditLog.quoted(caller.clientId()),
                 nameOf(api),
-                AuditLog.quoted(description + ChangeSummary.created(response)),
+                AuditLog.quoted(description),
                 results);
     }
 

@@ -66,6 +66,8 @@ import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
@@ -136,6 +138,16 @@ final class ChangeSummary {
         }
         if (request instanceof RedriveQueuesRequest redrive) {
             return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
+        }
+        if (request instanceof WriteTxnMarkersRequestData end) {
+            return list(
+                    end.markers(),
+                    marker -> (marker.transactionResult() ? "commit" : "abort") + " producer " + marker.producerId()
+                            + " in "
+                            + list(
+                                    marker.topics(),
+                                    topic -> topic.name() + " [" + list(topic.partitionIndexes(), String::valueOf)
+                                            + "]"));
         }
         if (request instanceof StorageRequest) {
             return "all shards";
@@ -271,6 +283,14 @@ final class ChangeSummary {
         }
         if (response instanceof DeleteAclsResponseData deleted) {
             return count(deleted.filterResults(), result -> result.errorCode());
+        }
+        if (response instanceof WriteTxnMarkersResponseData ended) {
+            return count(
+                    ended.markers().stream()
+                            .flatMap(marker -> marker.topics().stream())
+                            .flatMap(topic -> topic.partitions().stream())
+                            .toList(),
+                    result -> result.errorCode());
         }
         return resultsOfSettings(response);
     }

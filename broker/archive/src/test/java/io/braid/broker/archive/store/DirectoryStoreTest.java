@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,16 @@ class DirectoryStoreTest extends StoreContract {
         return ObjectStores.open(
                 NodeConfig.parse(Map.of("remote.storage.url", root.toUri().toString()))
                         .remoteStorage());
+    }
+
+    @Test
+    void otherUsersCannotReadObjects() throws IOException {
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        store.put("a/b", SMALL);
+
+        assertThat(Files.getPosixFilePermissions(root.resolve("a/b")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

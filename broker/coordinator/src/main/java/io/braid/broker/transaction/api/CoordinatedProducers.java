@@ -17,8 +17,16 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  */
 public final class CoordinatedProducers implements TransactionalProducers {
     private final TransactionCoordinator transactions;
+    private final ForcedAborts aborts;
 
-    public CoordinatedProducers(TransactionCoordinator transactions) {
+    /** Receives the open transactions that a request aborts by fencing their producer. Called on shard threads. */
+    @FunctionalInterface
+    public interface ForcedAborts {
+        void onAbort(Caller caller, String transactionalId, long producerId);
+    }
+
+    public CoordinatedProducers(TransactionCoordinator transactions, ForcedAborts aborts) {
+        this.aborts = aborts;
         this.transactions = transactions;
     }
 
@@ -36,7 +44,8 @@ public final class CoordinatedProducers implements TransactionalProducers {
                         request.transactionalId(),
                         caller.principal().toString(),
                         request.transactionTimeoutMs(),
-                        expected)
+                        expected,
+                        producerId -> aborts.onAbort(caller, request.transactionalId(), producerId))
                 .thenApply(producer -> new InitProducerIdResponseData()
                         .setProducerId(producer.id())
                         .setProducerEpoch(producer.epoch()));

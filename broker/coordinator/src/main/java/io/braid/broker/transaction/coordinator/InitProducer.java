@@ -3,6 +3,7 @@ package io.braid.broker.transaction.coordinator;
 import io.braid.broker.coordinator.Reply;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -12,6 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param user the principal that sent the request
  * @param expected the producer's current id and epoch, if it is recovering from an error (KIP-360)
  * @param freshId a new producer id, {@link #NOT_REQUESTED}, or -1 if none was available
+ * @param onForcedAbort receives the producer id if the request aborts an open transaction
  */
 record InitProducer(
         String key,
@@ -19,7 +21,8 @@ record InitProducer(
         int timeoutMs,
         Optional<ProducerIdentity> expected,
         long freshId,
-        Reply<ProducerIdentity> reply)
+        Reply<ProducerIdentity> reply,
+        LongConsumer onForcedAbort)
         implements TransactionRequest {
     static final long NOT_REQUESTED = -2;
 
@@ -79,6 +82,7 @@ record InitProducer(
     private void abort(TransactionContext context, TransactionState state) {
         short former = expected.isPresent() ? state.producerEpoch() : TransactionState.NO_EPOCH;
         TransactionCore.abort(context, key, state, former);
+        onForcedAbort.accept(state.producerId());
         if (context.state(key).orElseThrow().status().isEnding()) {
             context.awaitEnd(this);
         } else {
@@ -102,7 +106,7 @@ record InitProducer(
     /** Returns whether a new producer id is available. If not, requests one or fails the request. */
     private boolean hasFreshId(TransactionContext context) {
         if (freshId == NOT_REQUESTED) {
-            context.withProducerId(id -> new InitProducer(key, user, timeoutMs, expected, id, reply));
+            context.withProducerId(id -> new InitProducer(key, user, timeoutMs, expected, id, reply, onForcedAbort));
         } else if (freshId < 0) {
             context.fail(reply, Errors.COORDINATOR_LOAD_IN_PROGRESS);
         }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -87,13 +88,24 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Producer> init(
             String transactionalId, String user, int timeoutMs, Optional<Producer> expected) {
+        return init(transactionalId, user, timeoutMs, expected, producerId -> {});
+    }
+
+    /** Also passes the producer id of an open transaction that the request aborts to a listener, on the shard thread. */
+    public CompletableFuture<Producer> init(
+            String transactionalId,
+            String user,
+            int timeoutMs,
+            Optional<Producer> expected,
+            LongConsumer onForcedAbort) {
         return this.<ProducerIdentity>submit(reply -> new InitProducer(
                         transactionalId,
                         user,
                         timeoutMs,
                         expected.map(Producer::identity),
                         InitProducer.NOT_REQUESTED,
-                        reply))
+                        reply,
+                        onForcedAbort))
                 .thenApply(Producer::of);
     }
 

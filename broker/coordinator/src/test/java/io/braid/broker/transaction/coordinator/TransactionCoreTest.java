@@ -95,7 +95,8 @@ class TransactionCoreTest {
                 driver.config.maxTimeoutMs() + 1,
                 java.util.Optional.empty(),
                 InitProducer.NOT_REQUESTED,
-                reply));
+                reply,
+                producerId -> {}));
         assertThat(sent.error).isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
     }
 

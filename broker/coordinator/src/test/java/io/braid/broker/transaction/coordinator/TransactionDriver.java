@@ -144,13 +144,13 @@ final class TransactionDriver {
     // ---- requests
 
     Sent<ProducerIdentity> init(String id) {
-        return submit(
-                reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_REQUESTED, reply));
+        return submit(reply -> new InitProducer(
+                id, user, TIMEOUT_MS, Optional.empty(), InitProducer.NOT_REQUESTED, reply, producerId -> {}));
     }
 
     Sent<ProducerIdentity> init(String id, ProducerIdentity as) {
-        return submit(
-                reply -> new InitProducer(id, user, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_REQUESTED, reply));
+        return submit(reply -> new InitProducer(
+                id, user, TIMEOUT_MS, Optional.of(as), InitProducer.NOT_REQUESTED, reply, producerId -> {}));
     }
 
     Errors add(String id, ProducerIdentity producer, int... shards) {
