@@ -11,9 +11,10 @@
   <description>Client tests against live brokers: Braid nodes in the test JVM, and Apache Kafka in a separate process</description>
 
   <dependencies>
+    <!-- Must precede kafka-clients on the class path (decision 44). -->
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <!-- Tests the web console in a browser. -->

@@ -11,10 +11,11 @@
   <description>The braid command, which starts and administers nodes and depends on both the server and the clients</description>
 
   <dependencies>
+    <!-- Must precede kafka-clients on the class path, because it replaces two of its classes (decision 44). -->
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-log-storage</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-controller-quorum</artifactId></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-core</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>

@@ -6,6 +6,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ResourceName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,18 @@ import org.apache.kafka.common.protocol.Errors;
 final class AclDecisions {
     private AclDecisions() {}
 
-    private record GrantKey(String principal, ResourceName pattern) {}
+    private record GrantKey(String principal, ResourceName pattern) implements Comparable<GrantKey> {
+        private static final Comparator<GrantKey> ORDER = Comparator.comparing(GrantKey::principal)
+                .thenComparing(key -> key.pattern().name())
+                .thenComparing(key -> key.pattern().type())
+                .thenComparing(key -> key.pattern().prefixed());
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(GrantKey other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     static Decision alter(Command.AlterAcls command, ClusterImage image) {
         if (command.acls().size() > Limits.MAX_ACLS_PER_REQUEST) {

@@ -5,6 +5,7 @@ import io.braid.image.ControllerImage;
 import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -432,7 +433,16 @@ public sealed interface Command {
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 
     /** Identifies a topic by name, or by id if the name is "". */
-    record TopicRef(String name, Uuid id) {
+    record TopicRef(String name, Uuid id) implements Comparable<TopicRef> {
+        private static final Comparator<TopicRef> ORDER =
+                Comparator.comparing(TopicRef::name).thenComparing(TopicRef::id);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(TopicRef other) {
+            return ORDER.compare(this, other);
+        }
+
         public static TopicRef named(String name) {
             return new TopicRef(name, Uuid.ZERO_UUID);
         }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -84,6 +85,7 @@ final class NodeClassLoader extends URLClassLoader {
                 }
             }
         }
+        jars.sort(Comparator.naturalOrder()); // braid-broker replaces two classes of kafka-clients
         return jars;
     }
 

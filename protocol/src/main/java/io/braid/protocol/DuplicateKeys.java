@@ -18,8 +18,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 /**
  * Rejects a message that repeats the keys of an array too often, before the message is decoded. Stateless.
  *
- * <p>Kafka's generated classes store some arrays in hash tables with linear probing, whose cost grows with the cube of the number of duplicate
- * keys. A request of a few kilobytes would otherwise block an event loop for seconds, and a larger one for hours.
+ * <p>A handler may do expensive work for each element, such as holding a snapshot of the log. The client's Kafka library also
+ * needs cubic time to decode a response that repeats the duplicates.
  */
 public final class DuplicateKeys {
     /** The maximum number of elements in one array that repeat the key of an earlier element. */

@@ -82,7 +82,7 @@ public final class RequestDecoder {
                     || key == ApiKeys.SHARE_ACKNOWLEDGE.id;
             readable.start(frame, maxPlainBytes, dataPath ? HeapMeter.PARTITION_BYTES : HeapMeter.ELEMENT_BYTES);
             ApiMessage body = api.newRequest();
-            MessageReader.read(body, readable, version);
+            body.read(readable, version);
             return new DecodedRequest(api, version, correlationId, clientId, body, readable.viewed(), Optional.empty());
         } catch (HeapMeter.ExhaustedException e) {
             throw e;

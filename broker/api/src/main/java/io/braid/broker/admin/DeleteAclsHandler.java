@@ -11,11 +11,12 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
@@ -35,6 +36,16 @@ import org.apache.kafka.common.requests.ApiError;
 public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
 
     private static final long MATCH_BYTES = 64;
+
+    /** A hash map of ACLs would take quadratic time for colliding names. */
+    private static final Comparator<AclBinding> ORDER = Comparator.comparing(
+                    (AclBinding acl) -> acl.pattern().name())
+            .thenComparing(acl -> acl.pattern().resourceType())
+            .thenComparing(acl -> acl.pattern().patternType())
+            .thenComparing(acl -> acl.entry().principal())
+            .thenComparing(acl -> acl.entry().host())
+            .thenComparing(acl -> acl.entry().operation())
+            .thenComparing(acl -> acl.entry().permissionType());
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -88,7 +99,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                 metadata.image().acls(),
                 filters.stream().filter(filter -> !filter.isUnknown()).toList(),
                 acl -> memory.charge(bytesOf(acl)));
-        Set<AclBinding> all = new LinkedHashSet<>();
+        Set<AclBinding> all = new TreeSet<>(ORDER);
         found.forEach(all::addAll);
         if (all.size() > Limits.MAX_ACLS_PER_REQUEST) {
             return CompletableFuture.completedFuture(failure(
@@ -104,7 +115,7 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
         List<AclBinding> ordered = List.copyOf(all);
         return metadata.submit(new Command.AlterAcls(false, ordered)).thenApply(result -> {
             List<CommandResult.Item> items = CommandItems.of(result, ordered.size());
-            Map<AclBinding, ApiError> errors = new HashMap<>();
+            Map<AclBinding, ApiError> errors = new TreeMap<>(ORDER);
             for (int i = 0; i < items.size(); i++) {
                 if (!items.get(i).ok()) {
                     errors.put(ordered.get(i), CommandItems.errorOf(items.get(i)));

@@ -13,12 +13,12 @@ import io.braid.log.store.StoreException;
 import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -88,10 +88,21 @@ public final class ListOffsetsHandler implements ApiHandler {
         }
     }
 
+    private record Key(String topic, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::partition).thenComparing(Key::topic);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
     /** Returns one entry per partition, with an error if the partition is repeated or its timestamp unsupported. */
     private static List<PartitionLookup.RequestedPartition<OffsetQuery>> requestedPartitions(
             ListOffsetsRequestData request, short version) {
-        Map<TopicPartition, PartitionLookup.RequestedPartition<OffsetQuery>> requested = new LinkedHashMap<>();
+        Map<Key, PartitionLookup.RequestedPartition<OffsetQuery>> requested = new LinkedHashMap<>();
         for (ListOffsetsRequestData.ListOffsetsTopic topic : request.topics()) {
             for (ListOffsetsRequestData.ListOffsetsPartition p : topic.partitions()) {
                 PartitionLookup.RequestedPartition<OffsetQuery> one = new PartitionLookup.RequestedPartition<>(
@@ -99,7 +110,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                         p.partitionIndex(),
                         p.currentLeaderEpoch(),
                         new OffsetQuery(p.timestamp(), ViewQuery.of(p)));
-                if (requested.put(new TopicPartition(topic.name(), p.partitionIndex()), one) != null) {
+                if (requested.put(new Key(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
                     one.error = Errors.UNSUPPORTED_VERSION;

@@ -4,6 +4,7 @@ import io.braid.broker.quota.ClientQuotas.Quota;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +29,16 @@ public final class TokenBuckets {
 
     private static final double BURST_SECONDS = 1;
 
-    private record Id(QuotaKey key, String holder) {}
+    private record Id(QuotaKey key, String holder) implements Comparable<Id> {
+        private static final Comparator<Id> ORDER =
+                Comparator.comparing(Id::holder).thenComparing(Id::key);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(Id other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private final Map<Id, TokenBucket> buckets = new ConcurrentHashMap<>();
     private final QuotaListener listener;

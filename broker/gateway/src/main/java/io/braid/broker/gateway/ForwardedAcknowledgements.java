@@ -3,7 +3,6 @@ package io.braid.broker.gateway;
 import io.braid.broker.queue.session.ShareRequest;
 import io.braid.broker.queue.session.ShareResponse;
 import io.braid.broker.share.QueueId;
-import io.braid.protocol.MessageReader;
 import io.braid.protocol.message.ShareExtensions;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,8 +42,7 @@ record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
         acknowledgements.keySet().stream()
                 .collect(Collectors.groupingBy(QueueId::topicId))
                 .forEach((topicId, ids) -> {
-                    var partitions = new ShareAcknowledgeRequestData.AcknowledgePartitionCollection(
-                            MessageReader.capacityFor(ids.size()));
+                    var partitions = new ShareAcknowledgeRequestData.AcknowledgePartitionCollection(ids.size());
                     ids.forEach(id -> partitions.add(partition(id, acknowledgements.get(id))));
                     part.topics()
                             .add(new ShareAcknowledgeRequestData.AcknowledgeTopic()

@@ -2,7 +2,6 @@ package io.braid.broker.gateway;
 
 import io.braid.broker.queue.session.ShareRequest;
 import io.braid.broker.share.QueueId;
-import io.braid.protocol.MessageReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -68,8 +67,7 @@ final class LeaderShareSession {
         byTopic(request.isSessionless() || epoch == ShareRequest.INITIAL_EPOCH ? partitions : added)
                 .forEach((topicId, indexes) -> {
                     var topic = new ShareFetchRequestData.FetchTopic().setTopicId(topicId);
-                    topic.setPartitions(new ShareFetchRequestData.FetchPartitionCollection(
-                            MessageReader.capacityFor(indexes.size())));
+                    topic.setPartitions(new ShareFetchRequestData.FetchPartitionCollection(indexes.size()));
                     indexes.forEach(index -> topic.partitions()
                             .add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(index)));
                     fetch.topics().add(topic);

@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import java.util.Comparator;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -27,5 +28,15 @@ record RoutedItem<T>(String name, Uuid topicId, int partition, T data) {
     }
 
     /** Identifies an item. */
-    record Key(String name, Uuid topicId, int partition) {}
+    record Key(String name, Uuid topicId, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparingInt(Key::partition)
+                .thenComparing(Key::topicId)
+                .thenComparing(Key::name);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 }

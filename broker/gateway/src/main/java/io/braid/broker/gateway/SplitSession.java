@@ -3,6 +3,7 @@ package io.braid.broker.gateway;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.records.FetchedRecords;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,7 +48,17 @@ final class SplitSession {
             Errors.FETCH_SESSION_ID_NOT_FOUND, Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR);
 
     /** A partition, identified by either topic name or topic id. */
-    private record Key(String topic, Uuid topicId, int partition) {}
+    private record Key(String topic, Uuid topicId, int partition) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparingInt(Key::partition)
+                .thenComparing(Key::topicId)
+                .thenComparing(Key::topic);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private static final class CachedPartition {
         FetchPartition requested;

@@ -24,7 +24,7 @@ final class ClassArchive {
 
     /**
      * The library jars (true) and Braid's own classes (false). The latter change and may be in directories, which an
-     * archive does not support.
+     * archive does not support. kafka-clients is among the latter, because the node replaces two of its classes.
      */
     private final Map<Boolean, String> classPath;
 
@@ -35,7 +35,9 @@ final class ClassArchive {
         String entries = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         classPath = Arrays.stream(entries.split(File.pathSeparator))
                 .collect(Collectors.partitioningBy(
-                        entry -> entry.endsWith(".jar") && !entry.contains("/target/"),
+                        entry -> entry.endsWith(".jar")
+                                && !entry.contains("/target/")
+                                && !entry.contains("kafka-clients"),
                         Collectors.joining(File.pathSeparator)));
         int fits = (System.getProperty("java.vm.version") + classPath.get(true)).hashCode();
         file = Path.of("target", "libraries-" + Integer.toHexString(fits) + ".jsa")

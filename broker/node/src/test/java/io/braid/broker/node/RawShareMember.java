@@ -2,7 +2,6 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.protocol.MessageReader;
 import io.braid.protocol.message.ShareExtensions;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class RawShareMember implements AutoCloseable {
 
     static ShareFetchRequestData fetchOf(String group, Uuid topicId, int partitions) {
         var topic = new ShareFetchRequestData.FetchTopic().setTopicId(topicId);
-        topic.setPartitions(new ShareFetchRequestData.FetchPartitionCollection(MessageReader.capacityFor(partitions)));
+        topic.setPartitions(new ShareFetchRequestData.FetchPartitionCollection(partitions));
         IntStream.range(0, partitions)
                 .forEach(i -> topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(i)));
         var request = new ShareFetchRequestData()

@@ -3,7 +3,6 @@ package io.braid.broker.peer;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
-import io.braid.protocol.MessageReader;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.PageApis;
@@ -90,7 +89,7 @@ abstract class EnclosingMessage extends VendorMessage {
                     "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
         }
         readFields(in.readArray(length));
-        begin().ifPresent(message -> MessageReader.read(message, in, enclosedVersion()));
+        begin().ifPresent(message -> message.read(in, enclosedVersion()));
         if (in.remaining() != 0) {
             throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }

@@ -2,6 +2,7 @@ package io.braid.broker.shard.replica;
 
 import io.braid.log.table.ProducerTable;
 import io.braid.protocol.records.BatchHeader;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -45,7 +46,17 @@ final class RejectedBatches {
         OUT_OF_ORDER
     }
 
-    private record Key(Uuid topicId, int partition, long producerId) {}
+    private record Key(Uuid topicId, int partition, long producerId) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparing(Key::producerId)
+                .thenComparing(Key::partition)
+                .thenComparing(Key::topicId);
+
+        /** Lets hash maps search colliding keys in logarithmic time. */
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     /** The earliest rejected batch of a producer, and the round in which it was probed. */
     private record Rejected(short epoch, int sequence, long probeRound) {
