@@ -51,6 +51,11 @@ public final class MetadataBudget {
         return propose.get().whenComplete((result, failure) -> proposedBytes.addAndGet(-growth));
     }
 
+    /** Returns the most bytes that a command can add, or 0 if it requires cluster permissions. */
+    public static long tenantBytes(Command command) {
+        return isTenantCommand(command) ? estimate(command) : 0;
+    }
+
     private static long growth(Proposal proposal, MetadataState state) {
         ClusterImage before = state.image();
         return state.apply(before.version() + 1, proposal).state().image().footprint() - before.footprint();

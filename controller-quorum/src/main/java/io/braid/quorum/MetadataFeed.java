@@ -17,7 +17,8 @@ import java.util.Optional;
  */
 public final class MetadataFeed {
     private static final int MIN_RECORDS = 50_000;
-    private static final long MIN_BYTES = 16 << 20;
+    private static final long MIN_BYTES =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
     /** A large image raises the limits, so that a broker that has loaded its snapshot can still catch up. */
     private static final int TOPICS_PER_RECORD = 8;

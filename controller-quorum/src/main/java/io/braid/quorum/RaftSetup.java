@@ -33,6 +33,10 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Configures Ratis. docs/internals/quorum.md explains each setting. */
 final class RaftSetup {
+    /** Ratis keeps the open segment and its predecessor on the heap. A larger entry still fits into a segment. */
+    private static final SizeInBytes SEGMENT =
+            SizeInBytes.valueOf(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 256));
+
     /** The id of the cluster's only Raft group. It is fixed, because it is needed before the cluster has an id. */
     static final RaftGroupId GROUP =
             RaftGroupId.valueOf(UUID.nameUUIDFromBytes("braid-metadata".getBytes(StandardCharsets.UTF_8)));
@@ -152,7 +156,7 @@ final class RaftSetup {
         RaftServerConfigKeys.setCloseThreshold(p, duration(NEVER));
         elections(p, config);
         log(p);
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
+        RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.ONE_SECOND);
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // Ratis asks at every opportunity, and the state machine decides when to take a snapshot.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, true);
@@ -183,10 +187,10 @@ final class RaftSetup {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, APPEND_RETRIES);
         RaftServerConfigKeys.Log.setWriteBufferSize(p, WRITE_BUFFER);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf("32MB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(p, SEGMENT);
         RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("32MB"));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SEGMENT);
         RaftServerConfigKeys.Log.setCorruptionPolicy(p, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     }
 

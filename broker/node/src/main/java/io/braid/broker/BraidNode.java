@@ -228,8 +228,7 @@ public final class BraidNode implements AutoCloseable {
         ListenerPorts ports = opened(ListenerPorts.reserve(config));
         EventLoopGroup group = eventLoops(metrics);
         admin = opened(startAdmin(config.listeners().admin(), metrics, security));
-        StateMemory state =
-                new StateMemory(config.values(), Runtime.getRuntime().maxMemory());
+        HeapShares heap = new HeapShares(config.values(), Runtime.getRuntime().maxMemory());
         // Created before the broker, so that it is closed only after the broker has left the cluster.
         EventLoopGroup controllerLoops = controllerLoops();
         if (config.node().isController()) {
@@ -241,7 +240,7 @@ public final class BraidNode implements AutoCloseable {
             }
             OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
-                    config, state, security.peers(), directory, controllerLoops, metrics.requests(), this::onFatal));
+                    config, heap, security.peers(), directory, controllerLoops, metrics.requests(), this::onFatal));
             quorumGauges(metrics);
             metrics.balancer().bind(controller.balancer());
         } else {
@@ -250,7 +249,7 @@ public final class BraidNode implements AutoCloseable {
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(() -> new BrokerRole(
                     config,
-                    state,
+                    heap,
                     security,
                     directories,
                     logConfig(),

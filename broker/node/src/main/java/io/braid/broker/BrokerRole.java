@@ -17,6 +17,7 @@ import io.braid.broker.delegation.ExpiredTokens;
 import io.braid.broker.empty.EmptyTopics;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.api.HttpApi;
+import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
@@ -125,7 +126,7 @@ final class BrokerRole implements AutoCloseable {
      */
     BrokerRole(
             NodeConfig config,
-            StateMemory state,
+            HeapShares heap,
             NodeSecurity security,
             Map<Path, LogDirectory> usable,
             LogConfig logConfig,
@@ -144,7 +145,8 @@ final class BrokerRole implements AutoCloseable {
         this.metrics = metrics;
         LogDirectories logs = new LogDirectories(config.log().directories(), usable);
         this.directories = logs;
-        this.metadata = new SessionMetadata(metrics.commands());
+        this.metadata = new SessionMetadata(metrics.commands(), () -> heap.limit(HeapShares.Kind.METADATA));
+        heap.track(HeapShares.Kind.METADATA, () -> metadata.image().footprint());
         this.shards = new Shards(
                 new ReplicaConfig(
                         config.node().nodeId(),
@@ -161,7 +163,7 @@ final class BrokerRole implements AutoCloseable {
                 new TopicConfigs(config.values()), config.node().nodeId());
         this.peers = new PeerConnections(membership, group, security.cluster().options());
         this.handlers = new NodeHandlers(
-                config, metadata, shards, logs, topicSettings, metrics, quorum, memory, peers, archive);
+                config, metadata, shards, logs, topicSettings, metrics, quorum, memory, heap, peers, archive);
         this.listeners = new ClientListeners(config, metadata, handlers, metrics, memory);
         this.emptyTopics = new EmptyTopics(
                 config.node().nodeId(),
@@ -239,7 +241,9 @@ final class BrokerRole implements AutoCloseable {
         ArchiveSampler sampler = new ArchiveSampler(handlers.storage().local(), metrics.archive());
         archive.store()
                 .ifPresent(store -> sampler.start(store, archive.storage().cache(), timers));
-        new StateMemoryShares(state, metadata, logConfig.state(), shards, handlers).schedule(timers);
+        new StateCacheShare(heap, logConfig.state(), shards.transactionLimit()).schedule(timers);
+        metrics.gauges().bind(NodeGauges.Level.HEAP_POOL_USED, heap::usedBytes);
+        metrics.gauges().bind(NodeGauges.Level.HEAP_POOL_LIMIT, heap::poolBytes);
         metrics.state().bind(logConfig.state(), shards.counters(), shards.transactionLimit());
         handlers.transactions().schedule(timers);
         handlers.auditedAuthorizer().schedule(timers);

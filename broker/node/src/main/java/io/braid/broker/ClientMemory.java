@@ -13,11 +13,16 @@ import io.braid.protocol.network.SharedBudget;
 /**
  * The budgets that the clients of this node share. Each user's share is limited if any client listener authenticates.
  *
+ * @param messages the heap that decoded requests, responses and HTTP bodies share
  * @param sessionSlots the budget for the number of incremental fetch sessions
  * @param sessionHeap the heap budget for the partitions of these sessions, on leaders and on gateways
  */
 record ClientMemory(
-        ClientBudgets connections, ResponseBudget responses, SharedBudget sessionSlots, SharedBudget sessionHeap) {
+        ClientBudgets connections,
+        ResponseBudget responses,
+        SharedBudget messages,
+        SharedBudget sessionSlots,
+        SharedBudget sessionHeap) {
 
     /** Returns whether one user may use only a share of each budget. */
     static boolean isPerUser(NodeConfig config) {
@@ -28,23 +33,34 @@ record ClientMemory(
                                 && !listener.get(SslKeys.CLIENT_AUTH).equals("none")));
     }
 
-    static ClientMemory of(NodeConfig config, DirectMemory direct) {
+    static ClientMemory of(NodeConfig config, DirectMemory direct, HeapShares heap) {
         boolean perUser = isPerUser(config);
-        long heapBytes = Runtime.getRuntime().maxMemory();
         SharedBudget frames = perUser // without per-user limits, the cap on bytes in flight is sufficient
                 ? new SharedBudget(NodeKeys.QUEUED_MAX_REQUEST_BYTES.name(), direct.requestBytes(), true)
                 : SharedBudget.UNLIMITED;
-        SharedBudget buffers = percentOf(direct.totalBytes(), config, MemoryKeys.RESPONSE_BUFFER_PERCENT, perUser);
+        SharedBudget buffers = new SharedBudget(
+                MemoryKeys.RESPONSE_BUFFER_PERCENT.name(),
+                direct.totalBytes() / 100 * config.values().get(MemoryKeys.RESPONSE_BUFFER_PERCENT),
+                perUser);
+        SharedBudget messages = new SharedBudget(MemoryKeys.STATE_HEAP_PERCENT.name(), heap::messageLimit, perUser);
+        SharedBudget sessions = new SharedBudget(
+                MemoryKeys.FETCH_SESSION_HEAP_PERCENT.name(),
+                () -> heap.limit(HeapShares.Kind.FETCH_SESSIONS),
+                perUser);
+        heap.trackMessages(messages::used);
+        heap.track(HeapShares.Kind.FETCH_SESSIONS, sessions::used);
         return new ClientMemory(
-                new ClientBudgets(
-                        frames, percentOf(heapBytes, config, MemoryKeys.REQUEST_HEAP_PERCENT, perUser), buffers),
-                new ResponseBudget(percentOf(heapBytes, config, MemoryKeys.RESPONSE_HEAP_PERCENT, perUser), buffers),
+                new ClientBudgets(frames, part(messages, config, MemoryKeys.REQUEST_HEAP_PERCENT), buffers),
+                new ResponseBudget(part(messages, config, MemoryKeys.RESPONSE_HEAP_PERCENT), buffers),
+                messages,
                 new SharedBudget(
                         NodeKeys.MAX_FETCH_SESSIONS.name(), config.requests().maxFetchSessions(), perUser),
-                percentOf(heapBytes, config, MemoryKeys.FETCH_SESSION_HEAP_PERCENT, perUser));
+                sessions);
     }
 
-    private static SharedBudget percentOf(long bytes, NodeConfig config, ConfigKey<Integer> percent, boolean perUser) {
-        return new SharedBudget(percent.name(), bytes / 100 * config.values().get(percent), perUser);
+    private static SharedBudget part(SharedBudget pool, NodeConfig config, ConfigKey<Integer> heapPercent) {
+        return pool.part(
+                heapPercent.name(),
+                Runtime.getRuntime().maxMemory() / 100 * config.values().get(heapPercent));
     }
 }

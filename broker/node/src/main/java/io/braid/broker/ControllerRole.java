@@ -57,7 +57,7 @@ final class ControllerRole implements AutoCloseable {
      */
     static ControllerRole start(
             NodeConfig config,
-            StateMemory state,
+            HeapShares heap,
             ClusterTls.Ports tls,
             Path directory,
             EventLoopGroup group,
@@ -71,7 +71,7 @@ final class ControllerRole implements AutoCloseable {
                 new QuorumController.Settings(
                         raft(config, directory, tls.raft()),
                         tls.controllers().secured(ServerConfig.of("CONTROLLER", at.host(), at.port())),
-                        service(config, state),
+                        service(config, heap),
                         Duration.ofSeconds(READY_TIMEOUT_S),
                         tls.controllers().options(),
                         seeds(config.quorum()),
@@ -141,7 +141,7 @@ final class ControllerRole implements AutoCloseable {
                         .toList();
     }
 
-    private static ControllerConfig service(NodeConfig config, StateMemory state) {
+    private static ControllerConfig service(NodeConfig config, HeapShares heap) {
         NodeConfig.Quorum quorum = config.quorum();
         LivenessConfig defaults = LivenessConfig.DEFAULT;
         return new ControllerConfig(
@@ -156,7 +156,7 @@ final class ControllerRole implements AutoCloseable {
                         : quorum.voters().stream().map(ControllerRole::named).toList(),
                 newTopics(config),
                 Optional.of(Uuid.randomUuid().toString()),
-                () -> state.limit(StateMemory.Kind.METADATA),
+                () -> heap.limit(HeapShares.Kind.METADATA),
                 image -> BalancerKeys.settings(config.values(), image));
     }
 

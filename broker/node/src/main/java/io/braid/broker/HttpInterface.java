@@ -75,7 +75,8 @@ final class HttpInterface {
                 threads(),
                 names(config),
                 login(config, handlers),
-                memoryBytes(config));
+                memoryBytes(config),
+                handlers.clients().messages());
     }
 
     private static Optional<SchemaRegistry> registry(ConfigValues values) {

@@ -158,10 +158,11 @@ final class NodeHandlers implements AutoCloseable {
             NodeMetrics metrics,
             Quorum quorum,
             DirectMemory memory,
+            HeapShares heap,
             PeerCalls peers,
             ArchiveRole archive)
             throws IOException {
-        clients = ClientMemory.of(config, memory);
+        clients = ClientMemory.of(config, memory, heap);
         readers = pool("braid-reader", config.requests().readerThreads());
         Executor coldReads = read -> {
             metrics.log().onColdRead();
@@ -213,6 +214,8 @@ final class NodeHandlers implements AutoCloseable {
                 topic -> topicSettings.of(metadata.image(), topic).minInsyncReplicas();
         coordinatorMemory =
                 CoordinatorMemory.of(config.values(), Runtime.getRuntime().maxMemory());
+        heap.track(HeapShares.Kind.COORDINATORS, coordinatorMemory::usedBytes);
+        coordinatorMemory.limitTo(() -> heap.limit(HeapShares.Kind.COORDINATORS));
         OffsetStorage offsets = new OffsetStorage(
                 new OffsetDirectories(logs), logs.stateBudget(), OffsetStorage.Limits.of(config.values()));
         metrics.groups().watch(coordinatorMemory, offsets);
@@ -484,10 +487,6 @@ final class NodeHandlers implements AutoCloseable {
 
     Passwords passwords() {
         return sasl.passwords();
-    }
-
-    CoordinatorMemory coordinatorMemory() {
-        return coordinatorMemory;
     }
 
     HealthChecks health() {

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.handler.MetadataShares;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.metrics.CommandMetrics;
 import io.braid.controller.Command;
@@ -15,18 +16,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Adapts the broker's controller session to the interface that request handlers use. Thread-safe. */
 final class SessionMetadata implements MetadataSource {
     private final CommandMetrics metrics;
+    private final MetadataShares shares;
     private final ImageWaiters waiters = new ImageWaiters(this::image);
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private volatile BrokerSession session;
 
-    SessionMetadata(CommandMetrics metrics) {
+    SessionMetadata(CommandMetrics metrics, LongSupplier limitBytes) {
         this.metrics = metrics;
+        this.shares = new MetadataShares(this::image, limitBytes);
+    }
+
+    @Override
+    public MetadataShares shares() {
+        return shares;
     }
 
     /** Call once, before the first request is served. */

@@ -3,6 +3,7 @@ package io.braid.protocol.network;
 import io.braid.protocol.Principal;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Capacity that the users of a node share, such as bytes of memory or fetch sessions. Thread-safe; never blocks.
@@ -27,13 +28,15 @@ public final class SharedBudget {
     private static final int MIN_USERS_KEPT = 256;
 
     private final String setting;
-    private volatile long capacity;
+    private final LongSupplier capacity;
+    private final boolean unlimited;
+    private final SharedBudget pool; // null if this budget is not part of another
     private final boolean perUser;
 
     // Guarded by this. Users who hold nothing are removed lazily, so that a request allocates no entry.
     private final Map<Principal, long[]> held = new HashMap<>();
     private int pruneAtUsers = MIN_USERS_KEPT;
-    private long used;
+    private volatile long used;
     private long rejections;
 
     /**
@@ -43,7 +46,18 @@ public final class SharedBudget {
      * @param perUser false if all clients are the same anonymous user, who then gets the entire capacity
      */
     public SharedBudget(String setting, long capacity, boolean perUser) {
+        this(setting, () -> capacity, perUser);
+    }
+
+    /** Creates a budget whose capacity varies. Users keep what they hold when it shrinks. The supplier must take no locks. */
+    public SharedBudget(String setting, LongSupplier capacity, boolean perUser) {
+        this(setting, capacity, perUser, null);
+    }
+
+    private SharedBudget(String setting, LongSupplier capacity, boolean perUser, SharedBudget pool) {
         this.setting = setting;
+        this.pool = pool;
+        this.unlimited = capacity.getAsLong() == Long.MAX_VALUE;
         this.capacity = capacity;
         this.perUser = perUser;
     }
@@ -52,18 +66,18 @@ public final class SharedBudget {
         return setting;
     }
 
-    /** Changes the capacity of a limited budget. Users keep what they hold. */
-    public void limitTo(long newCapacity) {
-        capacity = newCapacity;
+    /** Creates a budget whose reservations must also fit into this one. */
+    public SharedBudget part(String partSetting, long partCapacity) {
+        return new SharedBudget(partSetting, () -> partCapacity, perUser, this);
     }
 
     boolean isUnlimited() {
-        return capacity == Long.MAX_VALUE;
+        return unlimited;
     }
 
     /** Returns the maximum amount that the user can ever hold. */
     public long maxOf(Principal user) {
-        return shareOf(user, capacity);
+        return shareOf(user, capacity.getAsLong());
     }
 
     private long shareOf(Principal user, long available) {
@@ -81,7 +95,8 @@ public final class SharedBudget {
         }
         synchronized (this) {
             long[] own = heldBy(user);
-            if (own[0] + amount > shareOf(user, capacity - (used - own[0]))) {
+            if (own[0] + amount > shareOf(user, capacity.getAsLong() - (used - own[0]))
+                    || (pool != null && !pool.tryTake(user, amount))) {
                 rejections++;
                 return false;
             }
@@ -93,22 +108,30 @@ public final class SharedBudget {
 
     /** Releases an amount that the user has reserved. */
     public void release(Principal user, long amount) {
-        if (isUnlimited() || amount == 0) {
+        adjust(user, -amount);
+    }
+
+    /** Changes the amount that the user holds, regardless of the limits. */
+    public void adjust(Principal user, long change) {
+        if (isUnlimited() || change == 0) {
             return;
         }
         synchronized (this) {
-            heldBy(user)[0] -= amount;
-            used -= amount;
+            heldBy(user)[0] += change;
+            used += change;
+        }
+        if (pool != null) {
+            pool.adjust(user, change);
         }
     }
 
     /** Returns whether the user holds more than half of the amount that it is currently allowed. */
     public synchronized boolean isScarceFor(Principal user) {
         long own = heldBy(user)[0];
-        return own > shareOf(user, capacity - (used - own)) / 2;
+        return own > shareOf(user, capacity.getAsLong() - (used - own)) / 2 || (pool != null && pool.isScarceFor(user));
     }
 
-    public synchronized long used() {
+    public long used() {
         return used;
     }
 

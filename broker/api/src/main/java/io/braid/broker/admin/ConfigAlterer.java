@@ -14,12 +14,14 @@ import io.braid.controller.ConfigChange.Kind;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,6 +40,9 @@ public final class ConfigAlterer {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAlterer.class);
     private static final Set<String> DEAD_LETTER_KEYS =
             Set.of(QueueKeys.DEAD_LETTER_TOPIC.name(), QueueKeys.DEAD_LETTER_COPY_RECORD.name());
+
+    private static final Comparator<ConfigResource> RESOURCE_ORDER =
+            Comparator.comparing(ConfigResource::type).thenComparing(ConfigResource::name);
 
     private final MetadataSource metadata;
     private final Authorizer authorizer;
@@ -76,8 +81,9 @@ public final class ConfigAlterer {
      */
     CompletableFuture<List<ApiError>> alter(Caller caller, List<Alteration> alterations, boolean validateOnly) {
         ClusterImage image = metadata.image();
-        Map<ConfigResource, Long> times =
-                alterations.stream().collect(Collectors.groupingBy(Alteration::resource, Collectors.counting()));
+        Map<ConfigResource, Long> times = alterations.stream()
+                .collect(Collectors.groupingBy(
+                        Alteration::resource, () -> new TreeMap<>(RESOURCE_ORDER), Collectors.counting()));
         List<ApiError> results = new ArrayList<>();
         List<Integer> positions = new ArrayList<>();
         List<ConfigChange> changes = new ArrayList<>();
@@ -101,13 +107,14 @@ public final class ConfigAlterer {
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(results);
         }
-        return metadata.submit(new Command.AlterConfigs(changes, validateOnly)).thenApply(result -> {
-            List<CommandResult.Item> items = CommandItems.of(result, changes.size());
-            for (int i = 0; i < items.size(); i++) {
-                results.set(positions.get(i), CommandItems.errorOf(items.get(i)));
-            }
-            return results;
-        });
+        return metadata.submitFor(caller.principal(), new Command.AlterConfigs(changes, validateOnly))
+                .thenApply(result -> {
+                    List<CommandResult.Item> items = CommandItems.of(result, changes.size());
+                    for (int i = 0; i < items.size(); i++) {
+                        results.set(positions.get(i), CommandItems.errorOf(items.get(i)));
+                    }
+                    return results;
+                });
     }
 
     /**

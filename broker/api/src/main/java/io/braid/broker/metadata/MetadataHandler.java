@@ -112,7 +112,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
             return CompletableFuture.completedFuture(topicsByName(caller, version, request, names, Map.of(), memory));
         }
         return autoCreator
-                .create(missing)
+                .createFor(caller.principal(), missing)
                 .completeOnTimeout(Map.of(), CREATE_WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenApply(failures -> topicsByName(caller, version, request, names, failures, memory));
     }

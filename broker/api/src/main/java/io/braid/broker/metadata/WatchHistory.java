@@ -4,6 +4,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.HeapMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import java.util.Set;
 public final class WatchHistory {
     static final int MAX_CHANGES = 1_024;
     static final int MAX_ENTRIES = 100_000;
+    private static final long MAX_NAME_BYTES = Runtime.getRuntime().maxMemory() / 128;
 
     /**
      * The difference between two versions.
@@ -30,6 +32,12 @@ public final class WatchHistory {
 
         int entries() {
             return shards.size() + topics.size() + brokers.size() + 1;
+        }
+
+        long nameBytes() {
+            return topics.stream()
+                    .mapToLong(name -> HeapMeter.STRING_BYTES + (long) name.length())
+                    .sum();
         }
     }
 
@@ -44,6 +52,7 @@ public final class WatchHistory {
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private int entries;
+    private long nameBytes;
     private long from = -1; // the changes after this version are known; -1 if none are
     private Optional<ClusterImage> newest = Optional.empty(); // the image after the last change
 
@@ -66,15 +75,20 @@ public final class WatchHistory {
         if (from < 0 || difference.entries() > MAX_ENTRIES) {
             changes.clear();
             entries = 0;
+            nameBytes = 0;
             from = difference.entries() > MAX_ENTRIES ? after.version() : before.version();
         }
         if (difference.entries() <= MAX_ENTRIES) {
             changes.addLast(new Change(after.version(), difference));
             entries += difference.entries();
+            nameBytes += difference.nameBytes();
         }
-        while (changes.size() > MAX_CHANGES || entries > MAX_ENTRIES) {
+        while (changes.size() > MAX_CHANGES
+                || entries > MAX_ENTRIES
+                || (nameBytes > MAX_NAME_BYTES && changes.size() > 1)) {
             Change oldest = changes.removeFirst();
             entries -= oldest.difference().entries();
+            nameBytes -= oldest.difference().nameBytes();
             from = oldest.version();
         }
     }

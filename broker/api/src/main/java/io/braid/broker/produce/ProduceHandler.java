@@ -300,7 +300,7 @@ public final class ProduceHandler implements ApiHandler {
         Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
             MetadataFence fence = MetadataFence.of(validated, each.getKey(), image);
-            each.getValue().forEach(append -> append.fencedBy(fence));
+            each.getValue().forEach(append -> append.fencedBy(fence).sentBy(ctx.principal()));
             tasks.put(each.getKey(), new AppendTask(each.getValue(), allAcks, deadlineMs, writer, completion));
         }
         shards.append(tasks);

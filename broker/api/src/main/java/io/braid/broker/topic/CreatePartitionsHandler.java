@@ -80,7 +80,8 @@ public final class CreatePartitionsHandler
         PoolPolicy pools = image.metadataVersion() >= MetadataVersion.PARTITION_MOVES ? policy : PoolPolicy.DEFAULT;
         return Deadline.within(
                         request.timeoutMs(),
-                        metadata.submit(new Command.CreatePartitions(valid, pools, request.validateOnly())))
+                        metadata.submitFor(
+                                caller.principal(), new Command.CreatePartitions(valid, pools, request.validateOnly())))
                 .thenApplyAsync(result -> response(rejected, valid, CommandItems.of(result, valid.size())), background);
     }
 

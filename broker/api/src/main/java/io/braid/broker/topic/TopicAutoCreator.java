@@ -1,6 +1,8 @@
 package io.braid.broker.topic;
 
 import io.braid.controller.NewTopic;
+import io.braid.image.Footprint;
+import io.braid.protocol.Principal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,7 +46,16 @@ public final class TopicAutoCreator {
      *
      * @return the error for each topic that was not created
      */
-    public CompletableFuture<Map<String, Errors>> create(Collection<String> names) {
+    public CompletableFuture<Map<String, Errors>> createFor(Principal user, Collection<String> names) {
+        long bytes = names.stream()
+                .mapToLong(name -> Footprint.ofTopic(name, Map.of()))
+                .sum();
+        return creator.shares().admit(user, bytes, () -> create(names), () -> names.stream()
+                .distinct()
+                .collect(Collectors.toMap(name -> name, name -> Errors.POLICY_VIOLATION)));
+    }
+
+    CompletableFuture<Map<String, Errors>> create(Collection<String> names) {
         Map<String, CompletableFuture<Errors>> results = new LinkedHashMap<>();
         List<String> mine = new ArrayList<>();
         for (String name : names) {
@@ -99,7 +111,8 @@ public final class TopicAutoCreator {
         }
         // Composing turns an exception from the submission into a failed future, which still lets the next batch start.
         var unused = CompletableFuture.completedFuture(batch)
-                .thenCompose(topics -> creator.create(topics, false))
+                .thenCompose(
+                        topics -> creator.create(Principal.ANONYMOUS, topics, false)) // the users are already charged
                 .whenComplete((items, thrown) -> {
                     submit(takeBatch(List.of(), 1));
                     for (int i = 0; i < batch.size(); i++) {

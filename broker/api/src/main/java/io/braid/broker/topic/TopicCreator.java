@@ -5,6 +5,7 @@ import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.handler.MetadataShares;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -13,6 +14,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.PrefixRules;
+import io.braid.protocol.Principal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,6 +51,10 @@ public final class TopicCreator {
 
     TopicDefaults defaults() {
         return defaults;
+    }
+
+    MetadataShares shares() {
+        return metadata.shares();
     }
 
     TopicConfigs configs() {
@@ -109,14 +115,14 @@ public final class TopicCreator {
      * Creates or only validates topics. Completes once this broker's metadata image has the created topics, with one
      * result per topic, in order.
      */
-    CompletableFuture<List<CommandResult.Item>> create(List<NewTopic> topics, boolean validateOnly) {
+    CompletableFuture<List<CommandResult.Item>> create(Principal user, List<NewTopic> topics, boolean validateOnly) {
         List<CompletableFuture<List<CommandResult.Item>>> results = new ArrayList<>();
         List<NewTopic> batch = new ArrayList<>();
         int bytes = 0;
         for (NewTopic topic : topics) {
             int size = sizeOf(topic);
             if (batch.size() == MAX_TOPICS || (!batch.isEmpty() && bytes + size > MAX_BYTES)) {
-                results.add(submit(batch, validateOnly));
+                results.add(submit(user, batch, validateOnly));
                 batch = new ArrayList<>();
                 bytes = 0;
             }
@@ -124,7 +130,7 @@ public final class TopicCreator {
             bytes += size;
         }
         if (!batch.isEmpty()) {
-            results.add(submit(batch, validateOnly));
+            results.add(submit(user, batch, validateOnly));
         }
         return Futures.concat(results);
     }
@@ -135,7 +141,7 @@ public final class TopicCreator {
         TopicDefaults numbers = defaults(image, name);
         NewTopic topic =
                 plan(image, dynamic(image), name, numbers.partitionsIn(image), numbers.replicationFactor(), overrides);
-        return submit(List.of(topic), false).thenApply(items -> items.get(0));
+        return submit(Principal.ANONYMOUS, List.of(topic), false).thenApply(items -> items.get(0));
     }
 
     /** Returns topics to create with the defaults. */
@@ -151,8 +157,9 @@ public final class TopicCreator {
                 .toList();
     }
 
-    private CompletableFuture<List<CommandResult.Item>> submit(List<NewTopic> topics, boolean validateOnly) {
-        return metadata.submit(new Command.CreateTopics(topics, policy, validateOnly))
+    private CompletableFuture<List<CommandResult.Item>> submit(
+            Principal user, List<NewTopic> topics, boolean validateOnly) {
+        return metadata.submitFor(user, new Command.CreateTopics(topics, policy, validateOnly))
                 .thenApply(result -> CommandItems.of(result, topics.size()));
     }
 

@@ -80,7 +80,7 @@ public final class MemoryKeys {
             "% of the heap",
             "The combined memory limit for metadata, coordinator state, fetch sessions and the state cache. Each"
                     + " individual limit shrinks to the memory that the others leave free, but not below a tenth of"
-                    + " its configured value. The cache shrinks first.");
+                    + " its configured value. The cache shrinks first. Unless you set this key, the limit is also at most 64% of the heap minus 24 MiB, so that all shares fit into the heap.");
 
     private MemoryKeys() {}
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ public final class CoordinatorMemory {
     }
 
     private final long budget;
-    private volatile long available;
+    private volatile LongSupplier available;
     private final long ceiling;
     private final boolean limitsAnonymous;
     private final Map<String, Share> shares = new ConcurrentHashMap<>();
@@ -78,7 +79,7 @@ public final class CoordinatorMemory {
      */
     public CoordinatorMemory(long budgetBytes, long ceilingBytes, boolean limitsAnonymous) {
         this.budget = budgetBytes;
-        this.available = budgetBytes;
+        this.available = () -> budgetBytes;
         this.ceiling = Math.max(budgetBytes, ceilingBytes);
         this.limitsAnonymous = limitsAnonymous;
     }
@@ -105,9 +106,9 @@ public final class CoordinatorMemory {
         return budget;
     }
 
-    /** Lowers the limit for new state while other state of the node needs the heap, or restores it. */
-    public void limitTo(long bytes) {
-        available = Math.min(budget, bytes);
+    /** Sets the limit for new state, which is below the budget while other state of the node needs the heap. */
+    public void limitTo(LongSupplier bytes) {
+        available = bytes;
     }
 
     public long ceilingBytes() {
@@ -141,16 +142,17 @@ public final class CoordinatorMemory {
             shares.clear();
         }
         boolean exempt = !limitsAnonymous && user.equals(ANONYMOUS);
-        return used + bytes <= (exempt ? available : reserveStart());
+        return used + bytes <= (exempt ? available.getAsLong() : reserveStart());
     }
 
     /** Returns whether growth that counts against the user's allowance fits both it and the node's limit. */
     boolean fits(String user, long bytes, Growth growth) {
         Share share = shares.get(user);
         long charged = bytes + (share == null ? 0 : share.bytes.get());
-        long allowance = budget * ALLOWANCE_PERCENT / 100;
+        long limit = available.getAsLong();
+        long allowance = limit * ALLOWANCE_PERCENT / 100;
         return growth == Growth.NEW
-                ? active.get() + bytes <= available && charged <= allowance
+                ? active.get() + bytes <= limit && charged <= allowance
                 : active.get() + bytes <= ceiling && charged <= 2 * allowance;
     }
 
@@ -178,14 +180,14 @@ public final class CoordinatorMemory {
                     user,
                     bytes,
                     active.get(),
-                    available,
+                    available.getAsLong(),
                     count,
                     CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
         }
     }
 
     private long reserveStart() {
-        long limit = available;
+        long limit = available.getAsLong();
         return limit - limit * RESERVE_PERCENT / 100;
     }
 }

@@ -339,6 +339,16 @@ enum Metric {
             Kind.GAUGE,
             "bytes",
             "The heap usage of the cached partitions and producers, divided by the number of partitions with data."),
+    HEAP_POOL_USED(
+            "braid.heap.pool.used.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The estimated heap usage of all state, requests and responses."),
+    HEAP_POOL_LIMIT(
+            "braid.heap.pool.limit.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The part of the heap that state, requests and responses share."),
     STATE_BUDGET(
             "braid.state.budget.bytes",
             Kind.GAUGE,

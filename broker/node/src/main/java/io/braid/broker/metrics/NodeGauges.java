@@ -12,6 +12,8 @@ public final class NodeGauges {
 
     /** A gauge with one value per node. */
     public enum Level {
+        HEAP_POOL_USED(Metric.HEAP_POOL_USED),
+        HEAP_POOL_LIMIT(Metric.HEAP_POOL_LIMIT),
         REQUEST_BYTES_HELD(Metric.REQUEST_BYTES_HELD),
         LOG_BYTES(Metric.LOG_BYTES),
         SHARDS(Metric.SHARDS),

@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 /** The target: a node process with a 256 MB heap that listens on 127.0.0.1 and keeps all its files in one directory. */
 final class FuzzedNode implements AutoCloseable {
@@ -28,7 +31,7 @@ final class FuzzedNode implements AutoCloseable {
     private final String readyLine;
 
     /** Starts the node on the data in the directory, if there is any, and waits until it is ready. */
-    FuzzedNode(Path directory, Findings findings) throws Exception {
+    FuzzedNode(Path directory, Findings findings, String... settings) throws Exception {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -45,7 +48,7 @@ final class FuzzedNode implements AutoCloseable {
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 FuzzedNode.class.getName(),
-                configure(directory).toString()));
+                configure(directory, settings).toString()));
         process = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -62,7 +65,7 @@ final class FuzzedNode implements AutoCloseable {
     }
 
     /** Writes the node's configuration. Short intervals make compaction, merging and expiry process the fuzzed data during the run. */
-    private static Path configure(Path directory) throws IOException {
+    private static Path configure(Path directory, String... overrides) throws IOException {
         return Files.writeString(
                 directory.resolve("node.properties"),
                 """
@@ -94,7 +97,7 @@ final class FuzzedNode implements AutoCloseable {
                 log.rewrite.sort.after.ms=5000
                 """
                         + User.nodeSettings(directory)
-                        + Tokens.nodeSettings(directory));
+                        + Tokens.nodeSettings(directory) + "\n" + String.join("\n", overrides));
     }
 
     /** Returns the port of the direct listener (0) or of the gateway listener (1). */
@@ -117,6 +120,25 @@ final class FuzzedNode implements AutoCloseable {
         socket.setSoLinger(true, 0); // thousands of connections in TIME_WAIT would use up the machine's ports
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
+    }
+
+    /** Returns one of the measurements of {@link NodeProbe}. */
+    long measure(int request) throws IOException, InterruptedException {
+        process.getOutputStream().write(request);
+        process.getOutputStream().flush();
+        return Objects.requireNonNull(log.measurements().poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), log::tail);
+    }
+
+    /** Returns the classes that use the most heap, for a failure message. */
+    String largestClasses() {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        try (var lines = new ProcessBuilder(jcmd, Long.toString(process.pid()), "GC.class_histogram")
+                .start()
+                .inputReader(StandardCharsets.UTF_8)) {
+            return lines.lines().limit(30).collect(Collectors.joining("\n"));
+        } catch (IOException e) {
+            return e.toString();
+        }
     }
 
     boolean isAlive() {
@@ -152,6 +174,7 @@ final class FuzzedNode implements AutoCloseable {
         BraidNode node =
                 BraidNode.start(new NodeConfigSources().file(Path.of(args[0])).parse());
         System.out.println(node.readyLine(startedMs));
+        new Thread(new NodeProbe(), "probe").start();
         node.awaitStopped();
         System.exit(1);
     }

@@ -8,7 +8,9 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,6 +25,7 @@ final class NodeLog implements Runnable {
     private final BufferedReader output;
     private final Findings findings;
     private final CompletableFuture<String> readyLine = new CompletableFuture<>();
+    private final BlockingQueue<Long> measurements = new LinkedBlockingQueue<>();
     private final Deque<String> tail = new ArrayDeque<>();
     private final StringBuilder entry = new StringBuilder();
 
@@ -34,6 +37,11 @@ final class NodeLog implements Runnable {
     /** Completes with the node's ready line, or exceptionally if the node exits first. */
     CompletableFuture<String> readyLine() {
         return readyLine;
+    }
+
+    /** Returns the results of the {@link NodeProbe}. */
+    BlockingQueue<Long> measurements() {
+        return measurements;
     }
 
     synchronized String tail() {
@@ -57,6 +65,11 @@ final class NodeLog implements Runnable {
     }
 
     private void onLine(String line) {
+        int probe = line.indexOf(NodeProbe.PREFIX); // it can interrupt a long log line
+        if (probe >= 0) {
+            measurements.add(Long.parseLong(line.substring(probe + NodeProbe.PREFIX.length())));
+            return;
+        }
         if (line.startsWith("braid ready ")) {
             readyLine.complete(line);
         } else if (line.startsWith("time=")) {

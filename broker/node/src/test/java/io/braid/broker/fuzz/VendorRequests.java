@@ -83,6 +83,10 @@ final class VendorRequests {
                         () -> new IllegalStateException("add the layout of vendor request " + key + " to the fuzzer"));
     }
 
+    static String layout(short key) {
+        return LAYOUTS.get(api(key).key());
+    }
+
     static byte[] body(short key, Choices choices, FieldValues values) {
         ByteWriter out = new ByteWriter();
         for (String field : LAYOUTS.get(key).split(" ", -1)) {

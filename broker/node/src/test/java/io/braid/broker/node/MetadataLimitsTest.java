@@ -253,7 +253,8 @@ class MetadataLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "Total state: metadata, coordinators, fetch sessions and the state cache",
+            of =
+                    "Total state: metadata, coordinators, fetch sessions and the state cache (unless set, at most 64 % minus 24 MiB)",
             setting = "state.max.heap.percent",
             error = "The cache shrinks; then the error for the kind of state that would grow")
     void oneKindOfStateShrinksTheLimitOfAnother(@TempDir Path other) throws Exception {

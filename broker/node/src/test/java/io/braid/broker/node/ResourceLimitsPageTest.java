@@ -14,9 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of docs/reference/resource-limits.md from the {@link Limit} annotations of this package's tests. */
+/** Generates the table of docs/reference/resource-limits.md from the {@link Limit} annotations of the node's tests. */
 class ResourceLimitsPageTest {
     private static final String PAGE = "reference/resource-limits.md";
     private static final String TABLE_HEAD =
@@ -27,7 +28,7 @@ class ResourceLimitsPageTest {
         String page = Files.readString(Path.of("../..", "docs", PAGE));
         assertThat(page).contains(TABLE_HEAD);
         StringBuilder text = new StringBuilder(page.substring(0, page.indexOf(TABLE_HEAD))).append(TABLE_HEAD);
-        limits().stream()
+        Stream.concat(limits(Limit.class.getPackageName()).stream(), limits("io.braid.broker.fuzz").stream())
                 .sorted(Comparator.comparing(Limit::kind).thenComparing(Limit::of))
                 .map(ResourceLimitsPageTest::row)
                 .distinct()
@@ -36,9 +37,8 @@ class ResourceLimitsPageTest {
         GeneratedPage.check(PAGE, text.toString());
     }
 
-    private static List<Limit> limits() throws IOException, ClassNotFoundException {
+    private static List<Limit> limits(String here) throws IOException, ClassNotFoundException {
         List<Limit> limits = new ArrayList<>();
-        String here = Limit.class.getPackageName();
         try (DirectoryStream<Path> sources =
                 Files.newDirectoryStream(Path.of("src/test/java", here.replace('.', '/')), "*Test.java")) {
             for (Path source : sources) {

@@ -2,10 +2,13 @@ package io.braid.broker.handler;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataBudget;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
 import io.braid.quorum.ImageListener;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The handlers' access to the cluster metadata: reads this broker's image and submits changes. Thread-safe. */
 public interface MetadataSource {
@@ -32,4 +35,17 @@ public interface MetadataSource {
      * {@link org.apache.kafka.common.protocol.Errors#REQUEST_TIMED_OUT}, and the command may still be applied.
      */
     CompletableFuture<CommandResult> submit(Command command);
+
+    /** Submits a user's command, unless it exceeds that user's share of the metadata budget. */
+    default CompletableFuture<CommandResult> submitFor(Principal user, Command command) {
+        return shares().admit(
+                        user,
+                        MetadataBudget.tenantBytes(command),
+                        () -> submit(command),
+                        () -> CommandResult.failed(Errors.POLICY_VIOLATION, MetadataShares.EXHAUSTED));
+    }
+
+    default MetadataShares shares() {
+        return MetadataShares.UNLIMITED;
+    }
 }

@@ -529,7 +529,7 @@ final class ShardHost implements TransactionParticipant.Host {
         }
         try {
             maintenance.poll(nowMs);
-            openTransactions.recount(log.transactions().openCount());
+            openTransactions.update(log.transactions());
             appends.onMaintained(nowMs);
             archive.maintain(nowMs);
         } catch (UncheckedIOException e) {
@@ -560,7 +560,7 @@ final class ShardHost implements TransactionParticipant.Host {
         if (!offline) {
             failWrites(Errors.NOT_LEADER_OR_FOLLOWER);
         }
-        openTransactions.recount(0);
+        openTransactions.clear();
         log.close();
     }
 

@@ -10,6 +10,7 @@ import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.network.SharedBudget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.util.Collection;
@@ -55,6 +56,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
      *     {@link #close} shuts it down
      * @param names the host names of this node
      * @param memoryBytes the budget for request bodies and unsent responses
+     * @param heap the memory that this budget shares with Kafka requests and responses
      */
     public HttpApi(
             Router router,
@@ -62,14 +64,15 @@ public final class HttpApi implements HttpService, AutoCloseable {
             ExecutorService threads,
             Collection<String> names,
             HttpAuthenticator authenticator,
-            long memoryBytes) {
+            long memoryBytes,
+            SharedBudget heap) {
         this.router = router;
         this.gateway = gateway;
         this.threads = threads;
         this.sites = new CrossSiteCheck(names);
         this.authenticator = authenticator;
         this.memory = new SharedCapacity(
-                "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES);
+                "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES, heap);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.braid.broker.http.api;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.protocol.Principal;
+import io.braid.protocol.network.SharedBudget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class SharedCapacity {
     private final String unit;
     private final long total;
     private final long exempt;
+    private final SharedBudget pool;
     private final Map<Principal, Long> byUser = new HashMap<>(); // guarded by this
     private long used; // guarded by this
 
@@ -28,6 +30,12 @@ public final class SharedCapacity {
      * @param exempt the size up to which a lease is neither counted nor rejected
      */
     SharedCapacity(String unit, long total, long exempt) {
+        this(unit, total, exempt, SharedBudget.UNLIMITED);
+    }
+
+    /** Creates a capacity whose leases must also fit into a budget of the node. */
+    SharedCapacity(String unit, long total, long exempt, SharedBudget pool) {
+        this.pool = pool;
         this.unit = unit;
         this.total = total;
         this.exempt = exempt;
@@ -58,11 +66,18 @@ public final class SharedCapacity {
         /** Changes the size, or throws an {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
-                Optional<HttpError> rejection = check(counted(wanted) - counted(size));
+                long more = Math.max(0, counted(wanted) - counted(size));
+                Optional<HttpError> rejection = check(more);
                 if (rejection.isPresent()) {
                     throw rejection.get();
                 }
+                if (!pool.tryTake(user, more)) {
+                    throw HttpError.of(
+                            Errors.BROKER_NOT_AVAILABLE,
+                            "the node is busy: its heap has no room for more " + unit + "; retry later");
+                }
                 force(wanted);
+                pool.release(user, more); // force() has charged it again
             }
         }
 
@@ -75,6 +90,7 @@ public final class SharedCapacity {
                 long change = counted(wanted) - counted(size);
                 size = wanted;
                 used += change;
+                pool.adjust(user, change);
                 if (byUser.merge(user, change, Long::sum) == 0) {
                     byUser.remove(user);
                 }

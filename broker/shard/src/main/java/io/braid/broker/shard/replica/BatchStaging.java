@@ -70,7 +70,7 @@ final class BatchStaging {
             append.endsAt(offset, store.nextLsn());
             return;
         }
-        if (opensTransaction(append, row, producerId) && !transactionLimit.tryAdd()) {
+        if (opensTransaction(append, row, producerId) && !transactionLimit.tryAdd(append.user(), row, producerId)) {
             append.fail(Errors.POLICY_VIOLATION, transactionLimit.rejection());
             return;
         }

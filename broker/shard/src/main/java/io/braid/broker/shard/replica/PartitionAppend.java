@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.image.Relocation;
 import io.braid.log.index.PartitionKey;
 import io.braid.protocol.AppendCondition;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -37,6 +38,8 @@ public final class PartitionAppend {
     private long end = -1;
     /** Null for batches of internal topics, which are never deleted. */
     private MetadataFence fence;
+
+    private Principal user = Principal.ANONYMOUS;
     /** Whether the error depends on entries that are not known to be committed. */
     private boolean provisional;
 
@@ -119,6 +122,15 @@ public final class PartitionAppend {
 
     boolean acceptsCopies() {
         return fence == null || fence.acceptsCopies(topicId, partition);
+    }
+
+    /** Sets the user who is charged if the batch opens a transaction. */
+    public void sentBy(Principal sender) {
+        user = sender;
+    }
+
+    Principal user() {
+        return user;
     }
 
     public Uuid topicId() {
