@@ -206,7 +206,7 @@ record LargeRequest(RequestShape large, int size, Keys keys, String prefix, Uuid
             case "host", "host_filter" -> "*";
             case "entity_type" -> "user";
             case "value" -> "86400000";
-            case "after", "source" -> "";
+            case "after", "source", "pattern" -> "";
             default -> element == FIXED ? fixedName(shape) : key(element);
         };
     }

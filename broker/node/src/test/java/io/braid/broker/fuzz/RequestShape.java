@@ -26,17 +26,21 @@ record RequestShape(String path, String type, List<RequestShape> fields) {
 
     /** The layouts of the composite types of {@link VendorRequests}. */
     private static final Map<String, String> COMPOSITES = Map.of(
-            "strings", "list:names string:name end",
-            "cursors", "list:cursors varint:index int64:run varint:position end",
+            "strings",
+            "list:names string:name end",
+            "cursors",
+            "list:cursors varint:index int64:run varint:position end",
             "points",
-                    "signed:epoch uuid:topic " + RANGES + " boolean:store list:points " + RANGES + " " + POSITIONS
-                            + " varint:none end",
+            "signed:epoch uuid:topic " + RANGES + " boolean:store list:points " + RANGES + " " + POSITIONS
+                    + " varint:none boolean:named end",
             "scan",
-                    "signed:max_wait_ms signed:min_bytes signed:max_bytes boolean:committed list:selections uuid:topic "
-                            + RANGES + " signed:version " + POSITIONS + " end",
+            "signed:max_wait_ms signed:min_bytes signed:max_bytes boolean:committed list:selections uuid:topic "
+                    + RANGES + " signed:version " + POSITIONS + " string:pattern signed:route end",
+            "matches",
+            "string:regex " + RANGES + " string:after varint:from signed:count",
             "locate",
-                    "uuid:topic " + RANGES + " list:shards varint:index end " + POSITIONS
-                            + " boolean:first boolean:second");
+            "uuid:topic " + RANGES + " list:shards varint:index end " + POSITIONS + " boolean:first boolean:second"
+                    + " present:named signed:route list:named string:after uuid:topic varint:index end");
 
     static RequestShape of(short key, short version) {
         if (ApiKeys.hasId(key)) {
