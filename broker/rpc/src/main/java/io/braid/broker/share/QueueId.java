@@ -7,7 +7,7 @@ import org.apache.kafka.common.Uuid;
 public record QueueId(String group, Uuid topicId, int partition) implements Comparable<QueueId> {
     private static final Comparator<QueueId> ORDER = Comparator.comparingInt(QueueId::partition)
             .thenComparing(QueueId::topicId)
-            .thenComparing(QueueId::group);
+            .thenComparing(QueueId::group, Comparator.nullsFirst(Comparator.naturalOrder()));
 
     /** Lets hash maps search colliding keys in logarithmic time. */
     @Override
