@@ -62,7 +62,7 @@ final class ScanRound {
     private final List<LogScan> scans = new ArrayList<>();
 
     private State state = State.READING;
-    private long topicBits;
+    private ScannedKeys keys = ScannedKeys.NONE;
     private long imageVersion = Long.MIN_VALUE;
     private long deadlineNs;
     private int passes;
@@ -93,9 +93,7 @@ final class ScanRound {
         deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), limitMs));
         for (ScanFetchRequest.Selection selection : request.selections()) {
             selections.add(new SelectionScan(selection));
-            topicBits |= selection.pattern().isEmpty()
-                    ? ShardWatch.bitsOf(selection.topicId().getLeastSignificantBits())
-                    : -1L;
+            keys = keys.with(selection);
         }
         run(this::pass);
     }
@@ -132,7 +130,7 @@ final class ScanRound {
         changed.forEach((watch, cursors) -> {
             active.addAll(cursors);
             cursors.forEach(ShardCursor::awaitSnapshot);
-            Shards.ShardRead capture = (shard, removal) -> watch.capture(shard, cursors, topicBits, nowNs);
+            Shards.ShardRead capture = (shard, removal) -> watch.capture(shard, cursors, keys, nowNs);
             if (changed.size() <= FEW_SHARDS) {
                 service.shards().readInline(watch.shardId(), capture, onDone);
             } else {
@@ -158,7 +156,7 @@ final class ScanRound {
         Map<ShardWatch, List<ShardCursor>> changed = new LinkedHashMap<>();
         for (SelectionScan selection : selections) {
             for (ShardCursor cursor : selection.cursors()) {
-                if (!cursor.watch().isIdleAt(cursor.position(), topicBits, nowNs)) {
+                if (!cursor.watch().isIdleAt(cursor.position(), keys, nowNs)) {
                     changed.computeIfAbsent(cursor.watch(), watch -> new ArrayList<>(1));
                 }
             }

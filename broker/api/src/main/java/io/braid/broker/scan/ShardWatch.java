@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A connection's interest in one shard. It remembers where the log ended at the last snapshot, and whether the scanned
- * topics were written since. An idle shard therefore needs no snapshot, and other topics' batches are skipped unread.
+ * partitions were written since. An idle shard therefore needs no snapshot, and other batches are skipped unread.
  *
  * <p>The shard signals at any time. All other methods belong to the thread that runs the connection's current step.
  */
@@ -23,8 +23,7 @@ final class ShardWatch implements FetchInterest {
     private final ScanSignal signal;
     private final boolean kept;
 
-    /** A Bloom filter of the scanned topics; see {@link #bitsOf}. */
-    private volatile long topics;
+    private volatile ScannedKeys topics = ScannedKeys.NONE;
 
     private volatile boolean changed;
     private volatile boolean topicsChanged;
@@ -45,14 +44,6 @@ final class ShardWatch implements FetchInterest {
         this.kept = kept;
     }
 
-    /** Returns up to four bits that represent a topic. Topic ids are random. */
-    static long bitsOf(long topicIdLsb) {
-        return (1L << topicIdLsb)
-                | (1L << (topicIdLsb >>> 6))
-                | (1L << (topicIdLsb >>> 12))
-                | (1L << (topicIdLsb >>> 18));
-    }
-
     int shardId() {
         return shardId;
     }
@@ -68,22 +59,18 @@ final class ShardWatch implements FetchInterest {
     }
 
     /** Returns whether the log still ends at a position, and the next write to these topics will be signaled. */
-    boolean isIdleAt(ShardPosition position, long wanted, long nowNs) {
-        return !changed && covers(wanted) && position.equals(end) && nowNs - capturedNs < MAX_AGE_NS;
-    }
-
-    private boolean covers(long wanted) {
-        return (topics & wanted) == wanted;
+    boolean isIdleAt(ShardPosition position, ScannedKeys wanted, long nowNs) {
+        return !changed && topics.covers(wanted) && position.equals(end) && nowNs - capturedNs < MAX_AGE_NS;
     }
 
     /** Registers with the shard and gives all cursors the same snapshot. Requires exclusive access to the shard. */
-    void capture(Shards.Snapshots shard, List<ShardCursor> cursors, long wanted, long nowNs) {
+    void capture(Shards.Snapshots shard, List<ShardCursor> cursors, ScannedKeys wanted, long nowNs) {
         long from = Long.MAX_VALUE;
         for (ShardCursor cursor : cursors) {
             long offset = cursor.position().offset();
             from = offset == ShardPosition.END ? from : Math.min(from, offset);
         }
-        ShardPosition unwrittenFrom = !topicsChanged && covers(wanted) ? end : null;
+        ShardPosition unwrittenFrom = !topicsChanged && topics.covers(wanted) ? end : null;
         topics = wanted;
         changed = false;
         topicsChanged = false;
@@ -105,8 +92,8 @@ final class ShardWatch implements FetchInterest {
     }
 
     @Override
-    public void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
-        if (covers(bitsOf(topicIdLsb))) {
+    public void onShardData(long topicIdMsb, long topicIdLsb, int storedAs, int bytes) {
+        if (topics.mayContain(topicIdLsb, storedAs)) {
             onData(bytes);
         } else if (!changed) {
             changed = true;

@@ -106,7 +106,7 @@ final class RawScanner implements AutoCloseable {
                 .join();
     }
 
-    private CompletableFuture<ApiMessage> call(ApiMessage request) {
+    CompletableFuture<ApiMessage> call(ApiMessage request) {
         return client.send(request.apiKey(), ScanApis.VERSION, request, Duration.ofMinutes(2));
     }
 

@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.braid.broker.node.RawScanner.Batch;
+import io.braid.broker.pattern.ScanPattern;
 import io.braid.broker.scan.ScanFetchHandler;
+import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.scan.ListMatchesRequest;
+import io.braid.protocol.scan.ListMatchesResponse;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.PartitionOffset;
+import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.scan.ScanFetchResponse;
@@ -22,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -359,5 +365,33 @@ class ScanTest {
         admin.deleteRecords(Map.of(new TopicPartition(topic, partition), RecordsToDelete.beforeOffset(offset)))
                 .all()
                 .get();
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Characters and compiled instructions of a scanned pattern",
+            value = ScanPattern.MAX_SIZE,
+            error = "The group assigns each topic")
+    @Limit(
+            kind = Limit.Kind.RESPONSE,
+            of = "Partitions in a ListMatches response",
+            value = ScanApis.MAX_LISTED,
+            error = "The next page has the rest")
+    void listsTheMatchesOfSmallPatternsInPages() throws Exception {
+        try (RawScanner scanner = create("matched", ScanApis.MAX_LISTED + 1)) {
+            Function<String, ListMatchesResponse> list =
+                    pattern -> (ListMatchesResponse) scanner.call(new ListMatchesRequest(
+                                    pattern,
+                                    RangeSet.range(0, PatternSlots.COUNT),
+                                    PartitionCursor.START,
+                                    Integer.MAX_VALUE))
+                            .join();
+            ListMatchesResponse page = list.apply("matched.*");
+            assertThat(page.matches().partitions()).hasSize(ScanApis.MAX_LISTED);
+            assertThat(page.next()).isEqualTo(new PartitionCursor("matched", ScanApis.MAX_LISTED));
+            assertThat(list.apply("m".repeat(ScanPattern.MAX_SIZE + 1)).error())
+                    .isEqualTo(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+        }
     }
 }

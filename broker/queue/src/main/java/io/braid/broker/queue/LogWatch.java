@@ -43,7 +43,7 @@ final class LogWatch implements FetchInterest {
     }
 
     @Override
-    public void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
+    public void onShardData(long topicIdMsb, long topicIdLsb, int storedAs, int bytes) {
         boolean state = topicIdMsb == stateTopicId.getMostSignificantBits()
                 && topicIdLsb == stateTopicId.getLeastSignificantBits();
         stateBytes += bytes;

@@ -91,7 +91,8 @@ final class FetchNotifier implements CommitListener {
         if (!viewInterests.isEmpty()) {
             long idMsb = log.partitions().topicIdMsb(partitionRow);
             long idLsb = log.partitions().topicIdLsb(partitionRow);
-            viewInterests.keySet().forEach(interest -> interest.onShardData(idMsb, idLsb, bytes));
+            int storedAs = log.partitions().partition(partitionRow);
+            viewInterests.keySet().forEach(interest -> interest.onShardData(idMsb, idLsb, storedAs, bytes));
         }
         if (!interests.isEmpty()) {
             PartitionTable partitions = log.partitions();

@@ -6,7 +6,7 @@ public interface FetchInterest {
     void onData(int bytes);
 
     /** Called instead of {@link #onData} for the reader of a view, with the id of any topic in the shard. */
-    default void onShardData(long topicIdMsb, long topicIdLsb, int bytes) {
+    default void onShardData(long topicIdMsb, long topicIdLsb, int storedAs, int bytes) {
         onData(bytes);
     }
 
