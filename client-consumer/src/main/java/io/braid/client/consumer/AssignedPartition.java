@@ -52,6 +52,7 @@ final class AssignedPartition {
     int fetchEpoch = NO_EPOCH;
     final ArrayDeque<Chunk> chunks = new ArrayDeque<>(1);
     int bufferedBytes; // includes the chunk being read
+    int holdingIndex = -1; // among the partitions with queued chunks
     boolean queued; // in the queue of readable partitions
     Chunk taken; // the chunk being read, or null
 

@@ -42,7 +42,7 @@ final class AutoCommit {
             return;
         }
         if (started) {
-            commits.commitRead(null).whenComplete((done, failure) -> {
+            commits.commitInBackground().whenComplete((done, failure) -> {
                 if (failure != null) {
                     log.warn("automatic commit failed, retrying at the next interval cause={}", failure.toString());
                 }

@@ -54,6 +54,11 @@ final class CommitOrder {
         return pipelined(CommitOrder::done, request);
     }
 
+    /** Returns the number of operations that have not started. Called on the event loop. */
+    int waiting() {
+        return waiting.size();
+    }
+
     static CompletableFuture<Void> done() {
         return CompletableFuture.completedFuture(null);
     }

@@ -69,6 +69,15 @@ final class Commits implements FetchLoop.CommittedSource {
      * @param among the partitions to consider, or null for all
      */
     CompletableFuture<Void> commitRead(PartitionSet among) {
+        return commitRead(among, false);
+    }
+
+    /** Like {@link #commitRead(PartitionSet)} for all partitions, but takes its time so that it does not delay records. */
+    CompletableFuture<Void> commitInBackground() {
+        return commitRead(null, true);
+    }
+
+    private CompletableFuture<Void> commitRead(PartitionSet among, boolean paced) {
         return shared.get(fetcher -> {
             List<CompletableFuture<Void>> started = new ArrayList<>();
             List<AssignedPartition> taken =
@@ -82,7 +91,7 @@ final class Commits implements FetchLoop.CommittedSource {
                     }
                 }));
             }
-            started.addAll(scanned.commitChanged(fetcher.scans(), among));
+            started.addAll(scanned.commitChanged(fetcher.scans(), among, paced));
             return started.isEmpty()
                     ? pending()
                     : join(CompletableFuture.allOf(started.toArray(CompletableFuture[]::new)));

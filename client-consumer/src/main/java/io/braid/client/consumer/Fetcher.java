@@ -365,7 +365,9 @@ final class Fetcher {
             positions.advance(chunk.partition, nextOffset, leaderEpoch);
         }
         received.giveBack(chunk, wanted && !done, first);
-        sessions.place(chunk.partition, nowNs);
+        if (!chunk.partition.attached) {
+            sessions.place(chunk.partition, nowNs);
+        }
         ScanRows.retire(chunk.partition);
         return wanted;
     }

@@ -168,8 +168,10 @@ public final class PartitionSet {
 
     /** Returns whether this set contains the partition of a topic with this name, regardless of the topic id. */
     public boolean contains(String topic, int partition) {
-        for (int[] bounds : named(topic)) {
-            if (Ranges.contains(bounds, partition)) {
+        for (var entry = ranges().ceilingEntry(new Topic(topic, LEAST_ID));
+                entry != null && entry.getKey().name().equals(topic);
+                entry = ranges().higherEntry(entry.getKey())) {
+            if (Ranges.contains(entry.getValue(), partition)) {
                 return true;
             }
         }

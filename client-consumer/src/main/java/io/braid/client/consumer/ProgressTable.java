@@ -1,5 +1,6 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.scan.ScannedBatches;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -25,20 +26,22 @@ final class ProgressTable {
     private static final int CONFIRMED = 3; // the offset of the last commit that succeeded
     private static final int WORDS = 4;
     private static final int MIN_SLOTS = 16;
+    private static final int CACHED_WORDS = 1 << 18;
 
     private long[] words = new long[MIN_SLOTS * WORDS];
     private int size;
+    long prefetched; // keeps the compiler from removing the loads
+
     private IntArrayList dirty = new IntArrayList(); // may contain duplicates and clean partitions
 
-    /** A copy of some positions, in ascending order of partitions. Immutable. */
+    /** A copy of some positions. Immutable. */
     static final class Snapshot {
         final int[] partitions;
         final long[] offsets;
         final int[] epochs;
 
-        private Snapshot(ProgressTable table, IntArrayList selected) {
-            partitions = selected.toIntArray();
-            Arrays.sort(partitions);
+        private Snapshot(ProgressTable table, int[] selected) {
+            partitions = selected;
             offsets = new long[partitions.length];
             epochs = new int[partitions.length];
             for (int i = 0; i < partitions.length; i++) {
@@ -70,6 +73,18 @@ final class ProgressTable {
     /** Returns the leader epoch of a known position. */
     int epoch(int partition) {
         return (int) words[find(partition)];
+    }
+
+    /** Loads the entries of a response's partitions into the CPU's cache. Unlike in the later lookups, the misses overlap. */
+    void prefetch(ScannedBatches batches) {
+        if (words.length > CACHED_WORDS && batches.names().partitions().isEmpty()) {
+            IntArrayList slots = new IntArrayList();
+            batches.forEach((partition, kind, firstOffset, batch) ->
+                    slots.addInt((Hashing.hash(partition) * WORDS) & (words.length - 1)));
+            for (int i = 0; i < slots.size(); i++) {
+                prefetched += words[slots.getInt(i)];
+            }
+        }
     }
 
     IntStream partitions() {
@@ -127,7 +142,7 @@ final class ProgressTable {
         }
     }
 
-    /** Returns the known positions that have changed since this method last returned them. */
+    /** Returns the known positions that have changed since this method last returned them, in ascending order of partitions. */
     Snapshot takeChanged(IntPredicate among) {
         IntArrayList listed = dirty;
         IntArrayList taken = new IntArrayList();
@@ -141,7 +156,9 @@ final class ProgressTable {
                 dirty.addInt(partition);
             }
         });
-        return new Snapshot(this, taken);
+        int[] sorted = taken.toIntArray();
+        Arrays.sort(sorted);
+        return new Snapshot(this, sorted);
     }
 
     /** Records that an offset is being committed. Returns whether that may lower the committed offset. */
@@ -171,6 +188,16 @@ final class ProgressTable {
         return words[at] == 0 || Math.min(words[at + SUBMITTED], words[at + CONFIRMED]) >= offset;
     }
 
+    /** Returns whether the committed offset of any of the partitions may differ from its position. */
+    boolean hasUncommitted(IntPredicate among) {
+        for (int at = 0; at < words.length; at += WORDS) {
+            if (words[at] != 0 && !isCommitted(at) && among.test(partitionOf(words[at]))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the positions that are not known to be committed. */
     Snapshot uncommitted() {
         IntArrayList found = new IntArrayList();
@@ -179,7 +206,7 @@ final class ProgressTable {
                 found.addInt(partitionOf(words[at]));
             }
         }
-        return new Snapshot(this, found);
+        return new Snapshot(this, found.toIntArray());
     }
 
     // ---- removal

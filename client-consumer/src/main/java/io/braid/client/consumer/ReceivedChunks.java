@@ -3,9 +3,8 @@ package io.braid.client.consumer;
 import io.braid.client.consumer.AssignedPartition.Stage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
@@ -19,7 +18,7 @@ final class ReceivedChunks {
     private final int copiedBytes;
     // May contain partitions that are no longer readable.
     private final ArrayDeque<AssignedPartition> ready = new ArrayDeque<>();
-    private final Set<AssignedPartition> holding = new LinkedHashSet<>(); // partitions with queued chunks
+    private final List<AssignedPartition> holding = new ArrayList<>(); // partitions with queued chunks
     private long bufferedBytes;
 
     ReceivedChunks(FetchSettings settings) {
@@ -135,7 +134,7 @@ final class ReceivedChunks {
         partition.chunks.add(chunk);
         partition.bufferedBytes += chunk.bytes;
         bufferedBytes += chunk.bytes;
-        holding.add(partition);
+        updateHolding(partition);
         offer(partition, false);
         return true;
     }
@@ -146,7 +145,20 @@ final class ReceivedChunks {
             discard(chunk);
         }
         partition.chunks.clear();
-        holding.remove(partition);
+        updateHolding(partition);
+    }
+
+    private void updateHolding(AssignedPartition partition) {
+        if (partition.holdingIndex < 0 && !partition.chunks.isEmpty()) {
+            partition.holdingIndex = holding.size();
+            holding.add(partition);
+        } else if (partition.holdingIndex >= 0 && partition.chunks.isEmpty()) {
+            AssignedPartition last = holding.get(holding.size() - 1);
+            holding.set(partition.holdingIndex, last);
+            holding.remove(holding.size() - 1);
+            last.holdingIndex = partition.holdingIndex;
+            partition.holdingIndex = -1;
+        }
     }
 
     private void discard(Chunk chunk) {
@@ -194,9 +206,7 @@ final class ReceivedChunks {
             if (readable(partition)) {
                 Chunk chunk = partition.chunks.remove();
                 partition.taken = chunk;
-                if (partition.chunks.isEmpty()) {
-                    holding.remove(partition);
-                }
+                updateHolding(partition);
                 return chunk;
             }
         }
@@ -214,7 +224,7 @@ final class ReceivedChunks {
         partition.taken = null;
         if (kept) {
             partition.chunks.addFirst(chunk);
-            holding.add(partition);
+            updateHolding(partition);
         } else {
             discard(chunk);
         }

@@ -4,9 +4,11 @@ import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.agrona.collections.IntArrayList;
@@ -19,6 +21,7 @@ final class ScanCheckpoint {
     final ScannedTopic topic;
 
     private final Map<Scan, Map<Integer, ShardPosition>> consumedTo = new LinkedHashMap<>();
+    private final Set<Scan> revoked = new HashSet<>();
     private final IntArrayList exceptions = new IntArrayList();
     private final ProgressTable.Snapshot uncommitted;
 
@@ -35,6 +38,9 @@ final class ScanCheckpoint {
                 scan.positions().forEach(position -> positions.put(position.shard(), position));
                 positions.values().removeIf(position -> position.offset() == ShardPosition.END);
                 checkpoint.consumedTo.put(scan, positions);
+                if ((scan.holds & AssignedPartition.HELD_BY_GROUP) != 0) {
+                    checkpoint.revoked.add(scan);
+                }
             }
         }
         topic.assigned.partitions.values().forEach(checkpoint::add);
@@ -82,10 +88,24 @@ final class ScanCheckpoint {
         if (topic.checkpoints.remove(this)) {
             RangeSet all =
                     RangeSet.of(exceptions.intStream()).union(unconfirmed()).minus(topic.moved);
-            consumedTo.forEach((scan, positions) ->
-                    topic.pointOf(scan, List.copyOf(positions.values()), all).ifPresent(points::add));
+            consumedTo.forEach((scan, positions) -> topic.pointOf(scan, List.copyOf(positions.values()), all)
+                    .map(point -> withFences(scan, point))
+                    .ifPresent(points::add));
             topic.forgetCommitted();
         }
         return points;
+    }
+
+    /** Spares the next owner of a scan that has stopped from looking up an offset for each partition of its backlog. */
+    private ResumePoint withFences(Scan scan, ResumePoint point) {
+        if (!revoked.contains(scan) || topic.progress.hasUncommitted(topic.keysIn(scan.partitions))) {
+            return point;
+        }
+        return point.withFences(point.positions().stream()
+                .map(position -> scan.cursors.get(position.shard()))
+                .map(cursor -> cursor == null
+                        ? ScanCursor.NO_FENCE
+                        : Math.max(cursor.position.offset(), scan.withOffsets.isEmpty() ? 0 : cursor.fence))
+                .toList());
     }
 }

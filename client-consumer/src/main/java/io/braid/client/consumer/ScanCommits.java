@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.agrona.collections.IntArrayList;
@@ -25,6 +26,14 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 final class ScanCommits {
     /** The number of offsets in one commit, which bounds its memory and its time on the event loop. */
     static final int PAGE = 2048;
+
+    /** An automatic commit sends small pages with pauses, because a burst of large ones delays records by milliseconds. */
+    private static final int PACED_PAGE = Integer.getInteger("pp", 128);
+
+    private static final long PAUSE_MS = Integer.getInteger("pm", 2);
+
+    /** Limits the time for which an automatic commit is paced. */
+    private static final long PACED_NS = 1_000_000_000;
 
     final ResumePoints points;
     final StartCommits starts;
@@ -79,13 +88,13 @@ final class ScanCommits {
      *
      * @param among the partitions to consider, or null for all
      */
-    List<CompletableFuture<Void>> commitChanged(Scans scans, PartitionSet among) {
+    List<CompletableFuture<Void>> commitChanged(Scans scans, PartitionSet among, boolean paced) {
         List<CompletableFuture<Void>> commits = new ArrayList<>();
         for (ScannedTopic topic : scans.topics()) {
             ProgressTable.Snapshot changed = topic.takeChanged(
                     among == null ? partition -> true : topic.keysIn(among.rangesOf(topic.assigned.name)));
             if (changed.size() > 0) {
-                commits.add(commitPages(topic, changed));
+                commits.add(commitPages(topic, changed, paced && !isUrgent()));
             }
         }
         if (!scans.topics().isEmpty()) {
@@ -103,20 +112,21 @@ final class ScanCommits {
         return commits;
     }
 
-    private CompletableFuture<Void> commitPages(ScannedTopic topic, ProgressTable.Snapshot changed) {
+    private CompletableFuture<Void> commitPages(ScannedTopic topic, ProgressTable.Snapshot changed, boolean paced) {
         Matches names = topic.matches(Arrays.stream(changed.partitions));
-        int last = (changed.size() - 1) / PAGE;
+        int last = Math.max(0, changed.size() - (paced ? PACED_PAGE : PAGE));
+        long pacedUntilNs = System.nanoTime() + (paced ? PACED_NS : 0);
         return order.pipelined(
                         () -> {
                             shared.change(fetcher -> topic.submit(changed));
-                            CompletableFuture<Void> sent = points.removeRewound();
-                            for (int page = 0; page < last; page++) {
-                                int from = page * PAGE;
-                                sent = sent.thenCompose(nothing -> sendPage(topic, changed, names, from));
-                            }
-                            return sent;
+                            return points.removeRewound()
+                                    .thenCompose(nothing -> sendPages(
+                                            (from, to) -> sendPage(topic, changed, names, from, to),
+                                            0,
+                                            last,
+                                            pacedUntilNs));
                         },
-                        () -> sendPage(topic, changed, names, last * PAGE))
+                        () -> sendPage(topic, changed, names, last, changed.size()))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         shared.change(
@@ -125,9 +135,22 @@ final class ScanCommits {
                 });
     }
 
+    private CompletableFuture<Void> sendPages(
+            BiFunction<Integer, Integer, CompletableFuture<Void>> page, int from, int end, long pacedUntilNs) {
+        if (from == end) {
+            return CommitOrder.done();
+        }
+        // The commit's own checkpoint waits behind it, but nothing else should.
+        boolean paced = System.nanoTime() - pacedUntilNs < 0 && order.waiting() <= 1;
+        int to = Math.min(end, from + (paced ? PACED_PAGE : PAGE));
+        return page.apply(from, to)
+                .thenComposeAsync(
+                        nothing -> sendPages(page, to, end, pacedUntilNs),
+                        next -> parts.cluster.eventLoop().schedule(next, paced ? PAUSE_MS : 0, TimeUnit.MILLISECONDS));
+    }
+
     private CompletableFuture<Void> sendPage(
-            ScannedTopic topic, ProgressTable.Snapshot changed, Matches names, int from) {
-        int to = Math.min(changed.size(), from + PAGE);
+            ScannedTopic topic, ProgressTable.Snapshot changed, Matches names, int from, int to) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
         for (int i = from; i < to; i++) {
             NamedPartition name =

@@ -11,7 +11,7 @@ final class ScanCursor {
     /** Null until the start has been located. */
     ShardPosition position;
 
-    /** The shard's end in the first response. An earlier owner may have consumed the batches before it. */
+    /** An earlier owner may have consumed the batches before it. From a resume point, or the shard's end in the first response. */
     long fence = NO_FENCE;
 
     long endOffset; // the shard's end in the last response

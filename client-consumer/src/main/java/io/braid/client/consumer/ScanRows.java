@@ -106,6 +106,7 @@ final class ScanRows {
     void receive(Scan scan, ScanCursor cursor, ScannedBatches batches, long nowNs) {
         Frame frame = new Frame(batches.sizeInBytes(), () -> {});
         received.receive(frame);
+        scan.topic.progress.prefetch(batches);
         try {
             batches.forEach((number, kind, firstOffset, batch) -> {
                 int partition = scan.topic.keyOf(batches, number);

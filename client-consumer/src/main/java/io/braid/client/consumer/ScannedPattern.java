@@ -178,7 +178,7 @@ final class ScannedPattern extends ScannedTopic {
                 .limit(ScanApis.MAX_EXCEPTIONS + 1));
         return own.partitions().size() > ScanApis.MAX_EXCEPTIONS
                 ? Optional.empty()
-                : Optional.of(new ResumePoint(scan.partitions, at, RangeSet.EMPTY, own));
+                : Optional.of(new ResumePoint(scan.partitions, at, RangeSet.EMPTY, own, List.of()));
     }
 
     /** Ignores the topic ids, because the previous owner may have missed a deletion. */

@@ -196,6 +196,14 @@ final class Scans {
             point.positions().forEach(position -> stored.put(position.shard(), position));
             resumed.cursors.forEach(
                     (shard, cursor) -> cursor.position = stored.getOrDefault(shard, topic.startOfNewShard(shard)));
+            for (int i = 0;
+                    i < Math.min(point.fences().size(), point.positions().size());
+                    i++) {
+                ScanCursor cursor = resumed.cursors.get(point.positions().get(i).shard());
+                if (cursor != null) {
+                    cursor.fence = point.fences().get(i);
+                }
+            }
             rows.detach(resumed, topic.exceptionsOf(point), nowNs);
         }
         if (!rest.isEmpty()) {

@@ -85,8 +85,9 @@ class ScanPropertyTest {
 
         List<ResumePoint> cut(RangeSet to) {
             return points.stream()
-                    .map(point ->
-                            new ResumePoint(point.partitions().intersect(to), point.positions(), point.exceptions()))
+                    .map(point -> new ResumePoint(
+                                    point.partitions().intersect(to), point.positions(), point.exceptions())
+                            .withFences(point.fences()))
                     .filter(point -> !point.partitions().isEmpty())
                     .toList();
         }
@@ -121,11 +122,18 @@ class ScanPropertyTest {
                 case 6 -> shards.elect(p % SimulatedShards.SHARDS, random.nextInt(2));
                 case 7, 8, 9 -> fetcher.onRouting(shards.routing(), nowNs);
                 case 10 -> lose(RangeSet.range(p, random.nextBoolean() ? PARTITIONS : p + 1));
+                case 12 -> handOver(RangeSet.range(p, PARTITIONS));
                 case 11 ->
                     shards.moved =
                             random.nextInt(10) == 0 ? shards.moved.union(RangeSet.range(p, p + 1)) : shards.moved;
                 default -> shards.append(random.nextInt(p + 1));
             }
+        }
+
+        void handOver(RangeSet partitions) {
+            fetcher.hold(topic().named(partitions), AssignedPartition.HELD_BY_GROUP, true, nowNs);
+            commit();
+            lose(partitions);
         }
 
         /** Reassigns partitions without a final commit. */
@@ -221,6 +229,11 @@ class ScanPropertyTest {
             commits.add(() -> IntStream.range(0, changed.size()).forEach(i -> {
                 int outcome = random.nextInt(10);
                 if (outcome > 0) {
+                    points = points.stream()
+                            .map(point -> point.partitions().contains(changed.partitions[i])
+                                    ? point.withFences(List.of())
+                                    : point)
+                            .toList();
                     committed.put(
                             topic.name(changed.partitions[i]), Commits.offset(changed.offsets[i], changed.epochs[i]));
                 }

@@ -142,8 +142,11 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
         List<ResumePoint> parts = new ArrayList<>();
         if (isAffordable(taken.size(), 0)) {
             for (Owned owned : taken) {
-                offer(context, part(owned.point, owned.point.partitions().minus(partitions)), owned.memberId);
-                parts.add(part(owned.point, owned.point.partitions().intersect(partitions)));
+                ResumePoint point = owned.advanced || context.state().pending().has(groupId())
+                        ? owned.point.withFences(List.of())
+                        : owned.point;
+                offer(context, part(point, point.partitions().minus(partitions)), owned.memberId);
+                parts.add(part(point, point.partitions().intersect(partitions)));
             }
         }
         return parts;
@@ -158,7 +161,8 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
                 partitions,
                 point.positions(),
                 point.exceptions().intersect(partitions),
-                point.namedExceptions().in(partitions));
+                point.namedExceptions().in(partitions),
+                point.fences());
     }
 
     private void offer(DecisionContext context, ResumePoint point, String memberId) {

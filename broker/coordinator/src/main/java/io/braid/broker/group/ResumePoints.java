@@ -81,6 +81,8 @@ public final class ResumePoints {
                 topic == null ? null : topic.covering(slots ? PatternSlots.slotOf(topicName, partition) : partition);
         if (owned != null && !owned.memberId.equals(memberId)) {
             remove(groupId, id, owned);
+        } else if (owned != null) {
+            owned.advanced = true;
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** A group's resume points for one topic, indexed by partition. They never overlap. Owned by the core's thread. */
 final class TopicResumePoints {
-    /** A point and the member whose commits leave it valid. Immutable, and compared by identity. */
+    /** A point and the member whose commits leave it valid. Compared by identity. */
     static final class Owned {
         // Estimated heap bytes. The first includes the maps of a group that has no other point.
         private static final int POINT_BYTES = 720;
@@ -20,6 +20,9 @@ final class TopicResumePoints {
 
         final ResumePoint point;
         final String memberId;
+
+        /** Whether the owner has committed an offset that may be beyond the fences. */
+        boolean advanced;
 
         Owned(ResumePoint point, String memberId) {
             this.point = point;
@@ -31,7 +34,8 @@ final class TopicResumePoints {
                     + Footprint.of(memberId)
                     + point.namedExceptions().bytes()
                     + (long) INDEXED_RANGE_BYTES * point.partitions().rangeCount()
-                    + (long) POSITION_BYTES * point.positions().size()
+                    + (long) POSITION_BYTES
+                            * (point.positions().size() + point.fences().size())
                     + 2L * Integer.BYTES * point.exceptions().rangeCount();
         }
     }

@@ -61,6 +61,15 @@ class ResumePointsTest {
     }
 
     @Test
+    void commitOfTheOwnerRemovesTheFences() {
+        ResumePoint fenced = POINT.withFences(List.of(9L));
+        replace("a", ALL, fenced);
+        assertThat(load("a", ALL).points()).containsExactly(fenced);
+        commit("a", 1);
+        assertThat(load("a", ALL).points()).containsExactly(POINT);
+    }
+
+    @Test
     void loadSplitsAPointAndTransfersOnlyTheRequestedPart() {
         leave("a");
         join("b");

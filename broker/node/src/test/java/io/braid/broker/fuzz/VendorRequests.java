@@ -152,6 +152,7 @@ final class VendorRequests {
             }
             RangeSet.range(0, choices.below(2)).write(out);
             out.writeBoolean(false); // no named exceptions
+            out.writeVarint(0); // no fences
         }
     }
 

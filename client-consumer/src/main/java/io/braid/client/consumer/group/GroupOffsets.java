@@ -313,11 +313,15 @@ final class GroupOffsets {
 
     /** Returns the highest usable version. Versions with topic ids require all ids to be known. */
     private static int limit(int highest, Collection<TopicPartition> partitions, Function<String, Uuid> ids) {
-        boolean known = partitions.stream()
-                .map(TopicPartition::topic)
-                .distinct()
-                .noneMatch(topic -> ids.apply(topic).equals(Uuid.ZERO_UUID));
-        return known ? highest : OffsetMessages.FIRST_VERSION_WITH_IDS - 1;
+        String checked = null;
+        for (TopicPartition partition : partitions) {
+            if (!partition.topic().equals(checked)
+                    && ids.apply(partition.topic()).equals(Uuid.ZERO_UUID)) {
+                return OffsetMessages.FIRST_VERSION_WITH_IDS - 1;
+            }
+            checked = partition.topic();
+        }
+        return highest;
     }
 
     private Function<String, Uuid> ids(Map<String, Uuid> provided) {

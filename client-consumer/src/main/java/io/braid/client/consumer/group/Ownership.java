@@ -76,10 +76,11 @@ final class Ownership {
 
     /** Returns whether a set has a partition, or its slot in a pattern. */
     static boolean covers(PartitionSet set, TopicPartition partition) {
-        return isSlots(set)
-                ? set.contains(
-                        set.topics().iterator().next(), PatternSlots.slotOf(partition.topic(), partition.partition()))
-                : set.contains(partition.topic(), partition.partition());
+        return set.contains(partition.topic(), partition.partition())
+                || (isSlots(set)
+                        && set.contains(
+                                set.topics().iterator().next(),
+                                PatternSlots.slotOf(partition.topic(), partition.partition())));
     }
 
     static boolean isSlots(PartitionSet set) {

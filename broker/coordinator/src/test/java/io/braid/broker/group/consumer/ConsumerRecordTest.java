@@ -17,6 +17,7 @@ import io.braid.broker.group.consumer.MemberSubscription.Classic;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.scan.PatternSlots;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,10 @@ class ConsumerRecordTest {
                         "016d",
                         "03" + "08" + "02" + SET_BYTES + "00" + "00"),
                 Arguments.of(new Targeted("g", "m", SET), "016d", SET_BYTES + "00"),
+                Arguments.of(
+                        new RegexResolved("g", "x.*", List.of(PatternSlots.name("x.*"))),
+                        "03782e2a",
+                        "01042a782e2a" + "00"),
                 Arguments.of(new TargetsComplete("g", 5), "", "05" + "00"),
                 Arguments.of(new RegexResolved("g", "x.*", List.of("a")), "03782e2a", "010161" + "00"));
     }
