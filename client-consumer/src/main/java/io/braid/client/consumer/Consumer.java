@@ -153,7 +153,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /** Returns the currently assigned partitions, without topic ids. */
     public PartitionSet assignment() {
-        return parts.listener.assignment(selection.assignment());
+        return selection.subscribed() ? parts.listener.assignment(selection.assignment()) : selection.assignment();
     }
 
     // ---- reading

@@ -28,9 +28,9 @@ final class ScanCommits {
     static final int PAGE = 2048;
 
     /** An automatic commit sends small pages with pauses, because a burst of large ones delays records by milliseconds. */
-    private static final int PACED_PAGE = Integer.getInteger("pp", 128);
+    private static final int PACED_PAGE = 128;
 
-    private static final long PAUSE_MS = Integer.getInteger("pm", 2);
+    private static final long PAUSE_MS = 2;
 
     /** Limits the time for which an automatic commit is paced. */
     private static final long PACED_NS = 1_000_000_000;

@@ -108,7 +108,7 @@ final class Scans {
     /** Scans newly assigned partitions if that is cheaper than fetching them. Returns whether it does. */
     boolean add(AssignedTopic topic, RangeSet partitions, int holds, long nowNs) {
         int count = partitions.size() + topic.partitions.size();
-        if (topic.scanned == null && PatternSlots.isName(topic.name)) {
+        if (topic.scanned == null && subscribed && PatternSlots.isName(topic.name)) {
             pattern = new ScannedPattern(topic, assigned, positions);
             topic.scanned = pattern;
             topics.add(pattern);

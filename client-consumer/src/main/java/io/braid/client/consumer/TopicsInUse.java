@@ -22,8 +22,9 @@ final class TopicsInUse {
     }
 
     void use(PartitionSet partitions) {
-        partitions.topicNames().stream()
-                .filter(name -> !PatternSlots.isName(name))
+        partitions.topics().stream()
+                .filter(topic -> !PatternSlots.isId(topic.id()))
+                .map(PartitionSet.Topic::name)
                 .forEach(this::use);
     }
 
@@ -57,7 +58,7 @@ final class TopicsInUse {
     void release(PartitionSet removed, PartitionSet left, Predicate<String> kept) {
         Set<String> names = removed.topicNames();
         names.removeAll(left.topicNames());
-        names.removeIf(kept.or(PatternSlots::isName));
+        names.removeIf(kept);
         if (!names.isEmpty()) {
             cluster.release(names);
         }
