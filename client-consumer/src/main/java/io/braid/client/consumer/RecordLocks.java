@@ -36,6 +36,9 @@ final class RecordLocks {
     private long meanHandlingNs = Long.MAX_VALUE; // unknown
     private boolean stopped;
 
+    /** Whether the latest record is a retry. It may crash the process, which would use up the last attempts of prefetched retries. */
+    private boolean retrying;
+
     RecordLocks(int concurrency, int maxPrefetch, long maxProcessingNs, LongSupplier clock) {
         this.concurrency = concurrency;
         this.maxPrefetch = maxPrefetch;
@@ -45,6 +48,9 @@ final class RecordLocks {
 
     /** Returns the number of records to fetch now. Waits for half of the prefetch to drain, to keep fetches large. */
     synchronized int demand() {
+        if (retrying && running + waiting.size() >= concurrency) {
+            return 0;
+        }
         int prefetch = (int) Math.min(maxPrefetch, concurrency * PREFETCH_NS / Math.max(1, meanHandlingNs));
         int free = concurrency + prefetch - running - waiting.size();
         return !stopped && free > prefetch / 2 ? free : 0;
@@ -52,6 +58,7 @@ final class RecordLocks {
 
     /** Adds an acquired record. If it is still being handled under an earlier lock, that handler gets the new lock. */
     synchronized void add(RecordLock lock) {
+        retrying = lock.deliveryCount > 1;
         RecordLock earlier = held.putIfAbsent(lock.id, lock);
         if (earlier != null) {
             earlier.grant = lock.grant;

@@ -94,4 +94,17 @@ class RecordLocksTest {
         assertThat(locks.take()).isNull();
         assertThat(sentAfter(0)).containsExactly("RETURN 0 to 1", "RETURN 1 to 1");
     }
+
+    @Test
+    void afterARetryOnlyAFreeThreadCausesAFetch() throws Exception {
+        acquire(1, 0, 1);
+        RecordLock first = locks.take();
+        locks.finish(first, ShareOutcome.RELEASE);
+        locks.add(new RecordLock(first.id, 2, null, first.grant, nowNs));
+        assertThat(locks.demand()).isZero();
+
+        locks.finish(locks.take(), ShareOutcome.ACCEPT);
+
+        assertThat(locks.demand()).isEqualTo(501);
+    }
 }
