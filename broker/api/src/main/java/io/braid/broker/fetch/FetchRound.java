@@ -295,7 +295,8 @@ final class FetchRound {
         } else {
             releaseRecords(found);
             candidates.forEach(p -> {
-                if (p.hasDataToRead() || p.error() != Errors.NONE) {
+                // The response has only the candidates of the last pass, so unsent offsets must stay among them.
+                if (p.hasDataToRead() || p.hasChanges()) {
                     session.markReady(p);
                 }
             });

@@ -161,6 +161,25 @@ class FetchRoundsTest {
         }
     }
 
+    @Test
+    void waitingFetchReportsAnAddedIdlePartitionOnce() throws Exception {
+        Topic first = create("first", Map.of());
+        Topic added = create("added", Map.of());
+        send(added);
+        try (RawConnection connection = new RawConnection(node)) {
+            FetchResponseData opened = connection.call(ApiKeys.FETCH, BY_ID, request(0, 0, first.at(0)));
+
+            FetchResponseData waited = connection.call(
+                    ApiKeys.FETCH,
+                    BY_ID,
+                    request(opened.sessionId(), 1, added.at(1)).setMinBytes(1).setMaxWaitMs(200));
+            FetchResponseData next = connection.call(ApiKeys.FETCH, BY_ID, request(opened.sessionId(), 2));
+
+            assertThat(added.in(waited).map(PartitionData::highWatermark)).containsExactly(1L);
+            assertThat(next.responses()).isEmpty();
+        }
+    }
+
     private static List<Integer> keys(RawConnection connection, Topic topic) throws Exception {
         FetchResponseData response = connection.call(ApiKeys.FETCH, BY_ID, request(0, -1, topic.at(0)));
         List<Integer> keys = new ArrayList<>();
