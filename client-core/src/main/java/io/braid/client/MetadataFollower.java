@@ -3,7 +3,6 @@ package io.braid.client;
 import io.braid.client.network.Alarm;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.BrokerNode;
-import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,7 +145,7 @@ final class MetadataFollower implements BrokerLink.Listener {
     @Override
     public void onReady(BrokerLink ready) {
         candidates.clear();
-        boolean offered = ready.versions().speaks(WatchApi.KEY);
+        boolean offered = WatchDuty.offered(ready);
         boolean usable = config.watch() && offered;
         MetadataDuty suited = usable ? watch : refresh;
         if (!suited.equals(duty)) {
@@ -154,6 +153,9 @@ final class MetadataFollower implements BrokerLink.Listener {
             duty.takeOver();
         }
         duty.begin();
+        if (usable) {
+            watch.onConnected(ready);
+        }
         if (config.watch()) {
             direct.begin(ready);
         }

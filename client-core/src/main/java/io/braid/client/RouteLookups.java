@@ -78,7 +78,7 @@ final class RouteLookups implements BrokerLink.Listener {
     }
 
     private CompletableFuture<Map<String, PlacedTopic>> request(BrokerLink to, List<String> names) {
-        if (!to.versions().speaks(WatchApi.KEY)) {
+        if (!WatchDuty.offered(to)) {
             disconnect();
             return CompletableFuture.completedFuture(Map.of());
         }

@@ -4,6 +4,7 @@ import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.RoutingNews;
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -68,6 +69,9 @@ final class WatchDuty implements MetadataDuty {
     private boolean watchPaused;
     private int connection; // incremented to recognize responses from an earlier connection
     private boolean moveOn;
+    private boolean onGateway;
+    private boolean brokersStale; // the table may have the addresses of another kind of listener, or of another gateway
+
     private long notBeforeNs;
     private boolean paused;
     private boolean creating;
@@ -101,6 +105,7 @@ final class WatchDuty implements MetadataDuty {
 
     @Override
     public void takeOver() {
+        brokersStale = true;
         watched.clear();
         others.clear();
         old.clear();
@@ -116,6 +121,18 @@ final class WatchDuty implements MetadataDuty {
         introduced.clear();
         moveOn = false;
         refreshWanted = false;
+    }
+
+    /** Returns whether a ready link serves the watch. A gateway does so if it advertises scans. */
+    static boolean offered(BrokerLink link) {
+        return link.versions().speaks(WatchApi.KEY) || link.versions().speaks(ScanApis.SCAN_FETCH);
+    }
+
+    /** Called for each new connection on which this strategy runs. */
+    void onConnected(BrokerLink link) {
+        boolean gateway = !link.versions().speaks(WatchApi.KEY);
+        brokersStale |= gateway || onGateway;
+        onGateway = gateway;
     }
 
     /** Returns false for a name that would make a broker reject the entire watch. */
@@ -174,7 +191,8 @@ final class WatchDuty implements MetadataDuty {
         } else if (!watching) {
             watch(link, nowNs);
         }
-        boolean knowsBrokers = state.table().version() > 0; // otherwise the initial watch requests the topics
+        boolean knowsBrokers =
+                state.table().version() > 0 && !brokersStale; // otherwise the initial watch requests the topics
         if (knowsBrokers && !(state.unasked().isEmpty() && old.isEmpty())) {
             introduce(link);
         }
@@ -189,7 +207,9 @@ final class WatchDuty implements MetadataDuty {
             state.takeUnasked(introduced, MAX_INTRODUCED_TOPICS);
         }
         MetadataWatchRequest request = new MetadataWatchRequest(
-                nothing ? MetadataWatchRequest.FROM_NOTHING : state.table().version(),
+                nothing || brokersStale
+                        ? MetadataWatchRequest.FROM_NOTHING
+                        : state.table().version(),
                 WAIT_MS,
                 List.copyOf(watched),
                 List.copyOf(introduced));
@@ -284,7 +304,10 @@ final class WatchDuty implements MetadataDuty {
 
     /** Publishes the updated routing table. Topics that the client no longer uses are removed from it first. */
     private void publish(RoutingTable table, MetadataWatchResponse response) {
-        state.publish(table.without(response.topics().stream()
+        boolean listsBrokers = onGateway || (brokersStale && response.full());
+        brokersStale &= !listsBrokers;
+        RoutingTable reached = listsBrokers ? RoutingNews.reachedAt(table, response, onGateway) : table;
+        state.publish(reached.without(response.topics().stream()
                 .map(MetadataWatchResponse.Topic::name)
                 .filter(name -> !state.inUse().contains(name))
                 .toList()));
@@ -399,7 +422,7 @@ final class WatchDuty implements MetadataDuty {
                         // This response omits topics added since the request, so applying its version would hide their
                         // updates.
                         boolean all = new HashSet<>(request.known()).containsAll(watched);
-                        if (response.error() == Errors.NONE && !response.full() && all) {
+                        if (response.error() == Errors.NONE && !response.full() && all && !onGateway && !brokersStale) {
                             apply(response);
                         }
                     }

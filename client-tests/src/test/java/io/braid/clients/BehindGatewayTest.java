@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.client.routing.BrokerNode;
+import io.braid.client.routing.ShardLeaders;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,13 @@ class BehindGatewayTest {
         return leader.address();
     }
 
+    private static String askedAddress(ClusterClient client) {
+        return client.ask(
+                        "its address",
+                        link -> CompletableFuture.completedFuture(link.node().address()))
+                .join();
+    }
+
     @Test
     void clientThatReachesBrokersBypassesGatewayAndWatchesMetadata() throws Exception {
         try (BraidServer server = BraidServer.start(
@@ -40,9 +49,15 @@ class BehindGatewayTest {
                         "PLAINTEXT");
                 ClusterClient client = ClusterClient.open(
                         ClientConfig.builder(server.address(1)).build())) {
+            assertThat(askedAddress(client)).isIn(server.address(0), server.address(1));
             assertThat(leaderOf(client, "t")).isIn(server.address(0), server.address(1));
-            ConsumerFixture.await(() -> client.watching() && client.routing().version() > 0, () -> "no metadata watch");
+            ConsumerFixture.await(
+                    () -> client.watching()
+                            && client.routing().version() > 0
+                            && !ShardLeaders.areBehindGateway(client.routing()),
+                    () -> "no metadata watch");
             assertThat(leaderOf(client, "t")).isEqualTo(server.address(0));
+            assertThat(askedAddress(client)).isEqualTo(server.address(0));
         }
     }
 
@@ -71,7 +86,7 @@ class BehindGatewayTest {
                         .as("the address was tried")
                         .isTrue();
                 assertThat(leaderOf(client, "u")).isEqualTo(server.address(1));
-                assertThat(client.watching()).isFalse();
+                assertThat(ShardLeaders.areBehindGateway(client.routing())).isTrue();
             }
         }
     }

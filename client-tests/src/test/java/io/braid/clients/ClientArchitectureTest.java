@@ -72,6 +72,8 @@ class ClientArchitectureTest {
             "BatchList",
             "BatchSplit",
             "Sequences",
+            "PackedTopics",
+            "TopicStates",
             "Verdict",
             "TransactionGate",
             "RecordFormat");

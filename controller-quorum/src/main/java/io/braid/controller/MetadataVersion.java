@@ -93,6 +93,9 @@ public final class MetadataVersion {
     /** From this level on, offset checkpoints cover the offsets of groups with many topics. */
     public static final short OFFSET_OVERFLOW = 15;
 
+    /** From this level on, gateways advertise scans, because every broker to which they forward supports them. */
+    public static final short GATEWAY_SCANS = 15;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PATTERN_SLOTS;
 

@@ -381,7 +381,7 @@ final class NodeHandlers implements AutoCloseable {
                 backups::status);
         storage = new StorageHandler(local, authorizer, peers, background);
         storage.addTo(builder);
-        watch = new WatchHandler(metadata, authorizer, background);
+        watch = new WatchHandler(metadata, authorizer, background, GatewayView.of(config));
         builder.vendor(
                 WatchApi.KEY,
                 WatchApi.VERSION,

@@ -4,6 +4,7 @@ import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.client.routing.BrokerNode;
+import io.braid.client.routing.ShardLeaders;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.scan.ScanApis;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class ScanLinks implements BrokerLink.Listener {
 
     private CompletableFuture<BrokerLink> connect(int broker) {
         long nowNs = System.nanoTime();
-        BrokerNode node = cluster.routing().brokers().get(broker);
+        BrokerNode node = ShardLeaders.node(cluster.routing(), broker).orElse(null);
         BrokerLink link = node == null ? null : links.computeIfAbsent(broker, id -> cluster.ownLink(node, this));
         if (link == null || link.retryInNs(nowNs) > 0) {
             return CompletableFuture.failedFuture(new DisconnectException("broker " + broker + " is unreachable"));
@@ -71,10 +72,12 @@ final class ScanLinks implements BrokerLink.Listener {
         Optional.ofNullable(connecting.remove(link)).ifPresent(ready -> ready.completeExceptionally(reason));
     }
 
-    /** Closes the connections to all brokers but these, and to those whose address has changed. */
+    /** Closes the connections that the routing table's brokers no longer serve, or all if {@code brokers} is empty. */
     void keepOnly(Map<Integer, BrokerNode> brokers) {
         for (BrokerLink link : List.copyOf(links.values())) {
-            BrokerNode now = brokers.get(link.node().id());
+            BrokerNode now = brokers.isEmpty()
+                    ? null
+                    : ShardLeaders.node(cluster.routing(), link.node().id()).orElse(null);
             if (now == null || !now.address().equals(link.node().address())) {
                 links.remove(link.node().id());
                 link.close();

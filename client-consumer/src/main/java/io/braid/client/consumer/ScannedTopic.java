@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
+import io.braid.client.routing.ShardLeaders;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
@@ -266,7 +267,7 @@ sealed class ScannedTopic permits ScannedPattern {
         return route.partitionByShard().entrySet().stream()
                 .map(shard -> new PatternRoute.Leader(
                         shard.getKey(),
-                        table.leader(route, shard.getValue()),
+                        ShardLeaders.of(table, route, shard.getValue()),
                         table.leaderEpoch(route, shard.getValue())))
                 .toList();
     }

@@ -289,7 +289,7 @@ final class Scans {
                     topic,
                     new KafkaException("cannot scan topic " + topic.assigned.name + ", and its " + count
                             + " assigned partitions do not fit into the heap; increase the heap, add members, or allow scans,"
-                            + " which require direct connections to current Braid nodes, the reset policy earliest or latest,"
+                            + " which require current Braid nodes, the reset policy earliest or latest,"
                             + " no rack, and a scanThreshold below the maximum"));
         }
         return rowCount < MAX_ROWS;

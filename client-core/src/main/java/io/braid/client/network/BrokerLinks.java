@@ -69,10 +69,11 @@ public final class BrokerLinks {
         removed.forEach(BrokerLink::close);
     }
 
-    /** Returns a ready link to any of the given brokers. */
+    /** Returns a ready link to any of the given brokers, at its current address. */
     public Optional<BrokerLink> ready(Collection<BrokerNode> nodes) {
         return nodes.stream()
-                .map(node -> Optional.ofNullable(links.get(node.id())))
+                .map(node -> Optional.ofNullable(links.get(node.id()))
+                        .filter(link -> link.node().address().equals(node.address())))
                 .flatMap(Optional::stream)
                 .filter(BrokerLink::ready)
                 .findFirst();

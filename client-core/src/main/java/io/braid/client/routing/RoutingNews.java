@@ -23,6 +23,17 @@ public final class RoutingNews {
         return table.withTopics(delta(response));
     }
 
+    /** Replaces the brokers with those of a watch response, which must be full or come from a gateway. */
+    public static RoutingTable reachedAt(RoutingTable table, MetadataWatchResponse response, boolean gateway) {
+        return table.reachedAt(brokers(response), gateway);
+    }
+
+    private static List<BrokerNode> brokers(MetadataWatchResponse response) {
+        return response.brokers().stream()
+                .map(b -> new BrokerNode(b.id(), b.host(), b.port(), b.rack()))
+                .toList();
+    }
+
     /** Applies only the leaders of shards. Returns the same table if none changes. */
     public static RoutingTable withShards(RoutingTable table, List<ShardTable.Entry> shards) {
         return table.withShards(shards);
@@ -49,9 +60,7 @@ public final class RoutingNews {
                 response.version(),
                 response.full(),
                 response.clusterId(),
-                response.brokers().stream()
-                        .map(b -> new BrokerNode(b.id(), b.host(), b.port(), b.rack()))
-                        .toList(),
+                brokers(response),
                 response.removedBrokers(),
                 response.shards().stream()
                         .map(s -> new ShardTable.Entry(s.id(), s.leader(), s.leaderEpoch()))

@@ -22,9 +22,13 @@ import java.util.function.Consumer;
  */
 public final class RoutingTable {
     public static final RoutingTable EMPTY =
-            new RoutingTable(0, "", Map.of(), ShardTable.EMPTY, HashTrie.empty(new Names()));
+            new RoutingTable(0, false, "", Map.of(), ShardTable.EMPTY, HashTrie.empty(new Names()));
 
     private final long version;
+
+    /** The id of the only broker if it is a gateway that reports the true leaders of shards, or else NONE. */
+    private final int gateway;
+
     private final String clusterId;
     private final Map<Integer, BrokerNode> brokers;
     private final ShardTable shards;
@@ -32,11 +36,13 @@ public final class RoutingTable {
 
     private RoutingTable(
             long version,
+            boolean throughGateway,
             String clusterId,
             Map<Integer, BrokerNode> brokers,
             ShardTable shards,
             HashTrie<String, TopicRoute> topics) {
         this.version = version;
+        this.gateway = throughGateway ? brokers.keySet().stream().findFirst().orElse(ShardTable.NONE) : ShardTable.NONE;
         this.clusterId = clusterId;
         this.brokers = brokers;
         this.shards = shards;
@@ -88,11 +94,25 @@ public final class RoutingTable {
 
     /** Returns whether both tables share one shard table, and thus all shard leaders. Their topics may differ. */
     public boolean sharesLeadersWith(RoutingTable other) {
-        return shards == other.shards;
+        return shards == other.shards && gateway == other.gateway;
     }
 
     /** Returns the id of a partition's leader, or {@link ShardTable#NONE}. */
     public int leader(TopicRoute topic, int partition) {
+        int leader = shardLeader(topic, partition);
+        return throughGateway() && leader != ShardTable.NONE && topic instanceof PlacedTopic ? gateway : leader;
+    }
+
+    boolean throughGateway() {
+        return gateway != ShardTable.NONE;
+    }
+
+    /** Returns a table with only these brokers. */
+    RoutingTable reachedAt(Collection<BrokerNode> nodes, boolean isGateway) {
+        return new RoutingTable(version, isGateway, clusterId, byId(nodes), shards, topics);
+    }
+
+    int shardLeader(TopicRoute topic, int partition) {
         return topic.leader(Objects.checkIndex(partition, topic.partitionCount()), shards);
     }
 
@@ -159,12 +179,15 @@ public final class RoutingTable {
 
     RoutingTable withShards(List<ShardTable.Entry> updates) {
         ShardTable updated = shards.with(updates);
-        return updated == shards ? this : new RoutingTable(version, clusterId, brokers, updated, topics);
+        return updated == shards
+                ? this
+                : new RoutingTable(version, throughGateway(), clusterId, brokers, updated, topics);
     }
 
     private RoutingTable after(Delta delta, long newVersion) {
         return new RoutingTable(
                 newVersion,
+                throughGateway(),
                 delta.clusterId(),
                 brokersAfter(delta),
                 shards.with(delta.shards()), // leader epochs determine which entry is newer
@@ -208,7 +231,8 @@ public final class RoutingTable {
             TopicRoute before = topics.get(topic.name());
             newest.add(before == null ? topic : topic.notOlderThan(before));
         }
-        return new RoutingTable(version, newClusterId, byId(newBrokers), shards, changed(newest, removed));
+        return new RoutingTable(
+                version, throughGateway(), newClusterId, byId(newBrokers), shards, changed(newest, removed));
     }
 
     /**
@@ -221,12 +245,16 @@ public final class RoutingTable {
             return this;
         }
         if (route instanceof PlacedTopic placed) {
+            if (throughGateway()) {
+                return this; // the hint names the gateway, not the leader of the shard
+            }
             ShardTable healed =
                     shards.with(List.of(new ShardTable.Entry(placed.shardOf(partition), leader, leaderEpoch)));
-            return new RoutingTable(version, clusterId, brokers, healed, topics);
+            return new RoutingTable(version, throughGateway(), clusterId, brokers, healed, topics);
         }
         ListedTopic healed = ((ListedTopic) route).with(partition, leader, leaderEpoch);
-        return new RoutingTable(version, clusterId, brokers, shards, changed(List.of(healed), List.of()));
+        return new RoutingTable(
+                version, throughGateway(), clusterId, brokers, shards, changed(List.of(healed), List.of()));
     }
 
     /** Returns the table with the broker endpoints that accompanied a leader hint. */
@@ -236,7 +264,7 @@ public final class RoutingTable {
         }
         Map<Integer, BrokerNode> more = new HashMap<>(brokers);
         named.forEach(node -> more.put(node.id(), node));
-        return new RoutingTable(version, clusterId, Map.copyOf(more), shards, topics);
+        return new RoutingTable(version, throughGateway(), clusterId, Map.copyOf(more), shards, topics);
     }
 
     /** Returns a table with only the given topics, or this table if it has no others. Checks every topic. */
@@ -247,7 +275,7 @@ public final class RoutingTable {
     /** Returns a table without the given topics, or this table if it has none of them. */
     public RoutingTable without(Collection<String> names) {
         HashTrie<String, TopicRoute> fewer = changed(List.of(), names);
-        return fewer == topics ? this : new RoutingTable(version, clusterId, brokers, shards, fewer);
+        return fewer == topics ? this : new RoutingTable(version, throughGateway(), clusterId, brokers, shards, fewer);
     }
 
     private static Map<Integer, BrokerNode> byId(Collection<BrokerNode> nodes) {

@@ -155,7 +155,7 @@ final class TopicRoutes {
         } else if (found.isPresent()) {
             track(found.get());
         } else if (!cluster.watching()) {
-            use(name); // the client has fallen back to a gateway
+            use(name); // the client has fallen back to a listener without the watch
         }
     }
 

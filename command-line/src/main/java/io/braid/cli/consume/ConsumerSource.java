@@ -27,7 +27,7 @@ final class ConsumerSource implements RecordSource {
     /** Narrower topics are fetched by offset, which stops exactly at their end offsets. */
     static final int SCAN_THRESHOLD = TopicReader.CHUNK_SIZE + 1;
 
-    /** The time for the client to switch from a gateway, which does not forward scans, to the brokers. */
+    /** The time for the client to switch from a gateway that does not forward scans to the brokers. */
     private static final Duration DIRECT_ROUTE_WAIT = Duration.ofSeconds(2);
 
     private final ConsumerConfig config;
@@ -77,12 +77,7 @@ final class ConsumerSource implements RecordSource {
                 + Math.min(
                         DIRECT_ROUTE_WAIT.toNanos(),
                         config.client().requestTimeout().toNanos() / 2);
-        // Only a request for a specific broker replaces the connection to a gateway when the route changes.
-        int broker = await(cluster()
-                .ask(
-                        "its id",
-                        link -> CompletableFuture.completedFuture(link.node().id())));
-        return await(cluster().askBroker(broker, "its APIs", link -> {
+        return await(cluster().ask("its APIs", link -> {
             boolean scans = link.versions().speaks(ScanApis.SCAN_FETCH);
             if (!scans
                     && !link.versions().speaks(WatchApi.KEY)

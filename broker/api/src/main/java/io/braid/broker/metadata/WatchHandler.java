@@ -3,6 +3,7 @@ package io.braid.broker.metadata;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
@@ -48,9 +49,14 @@ public final class WatchHandler implements ApiHandler {
 
     /** @param background builds responses that would block an event loop */
     public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+        this(metadata, authorizer, background, GatewayView.NONE);
+    }
+
+    /** Creates the handler of a node that may have gateway listeners. */
+    public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background, GatewayView gateways) {
         this.metadata = metadata;
         this.background = background;
-        this.responses = new WatchResponses(authorizer);
+        this.responses = new WatchResponses(authorizer, gateways);
         metadata.onImage(this::onImage);
     }
 

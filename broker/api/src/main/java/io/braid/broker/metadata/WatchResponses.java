@@ -2,6 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.GatewayView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -24,11 +25,18 @@ public final class WatchResponses {
     private record Described(TopicImage topic, MetadataWatchResponse.Topic response) {}
 
     private final Authorizer authorizer;
+    private final GatewayView gateways;
 
     /** Null at first. After a move, all clients of the topic need the same rules, which may be many. */
     private volatile Described lastMoved;
 
     public WatchResponses(Authorizer authorizer) {
+        this(authorizer, GatewayView.NONE);
+    }
+
+    /** @param gateways the listeners whose clients see a single node, but the true leaders of shards */
+    WatchResponses(Authorizer authorizer, GatewayView gateways) {
+        this.gateways = gateways;
         this.authorizer = authorizer;
     }
 
@@ -79,7 +87,11 @@ public final class WatchResponses {
         }
         List<MetadataWatchResponse.Broker> brokers = new ArrayList<>();
         List<Integer> removedBrokers = new ArrayList<>();
-        if (difference.isEmpty()) {
+        Optional<GatewayView.Node> gateway = gateways.node(image, caller.listener());
+        if (gateway.isPresent()) {
+            brokers.add(new MetadataWatchResponse.Broker(
+                    gateway.get().id(), gateway.get().host(), gateway.get().port(), ""));
+        } else if (difference.isEmpty()) {
             image.brokers().forEach(broker -> endpointOf(caller, broker).ifPresent(brokers::add));
         } else {
             for (int id : new TreeSet<>(difference.get().brokers())) {

@@ -13,12 +13,14 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
@@ -53,6 +55,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private final Routes routes;
     private final ApiCatalog catalog;
     private final ApiVersionsHandler versions;
+    private final ApiVersionsHandler versionsWithoutScans;
     private final Map<EventLoop, PeerLinks> links = new ConcurrentHashMap<>();
     private final AtomicInteger threads = new AtomicInteger();
     private final AtomicLong warnedMs = new AtomicLong(Long.MIN_VALUE / 2);
@@ -82,15 +85,19 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         this.settings = settings;
         this.held = new HeldRequests(settings.maxHeldBytes());
         this.routes = new Routes(handlers::failure);
-        this.catalog = catalog(handlers.catalog(), routes);
-        this.versions = new ApiVersionsHandler(catalog, brokerId, metadata);
+        this.catalog = catalog(handlers.catalog(), routes::has);
+        // Released clients take a listener that advertises the watch for a direct one.
+        ApiCatalog advertised = catalog(catalog, key -> key != WatchApi.KEY);
+        this.versions = new ApiVersionsHandler(advertised, brokerId, metadata);
+        this.versionsWithoutScans =
+                new ApiVersionsHandler(catalog(advertised, key -> !ScanRouting.serves(key)), brokerId, metadata);
         metadata.onImage((before, after) -> links.forEach((loop, of) -> loop.execute(() -> of.onImage(after))));
     }
 
-    private static ApiCatalog catalog(ApiCatalog all, Routes routes) {
+    private static ApiCatalog catalog(ApiCatalog all, Predicate<Short> keys) {
         ApiCatalog.Builder offered = ApiCatalog.builder();
         for (Api api : all.apis()) {
-            if (routes.has(api.key())) {
+            if (keys.test(api.key())) {
                 offer(offered, api);
             }
         }
@@ -117,7 +124,9 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             if (requested.nodeId() >= 0) {
                 requested.setNodeId(brokerId); // accept whichever node id the client expects
             }
-            versions.handle(request);
+            (forwardsScans() ? versions : versionsWithoutScans).handle(request);
+        } else if (ScanRouting.serves(request.apiKey())) {
+            forward(request, forwardsScans() ? ScanRouting.broker(map(), request.body()) : brokerId);
         } else if (request.apiKey() == ApiKeys.FETCH.id) {
             client(request.connection()).fetch(request);
         } else if (GatewayShares.serves(request.apiKey())) {
@@ -146,6 +155,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
                                             ? "broker " + broker + " did not respond"
                                             : served.reason()));
         });
+    }
+
+    private boolean forwardsScans() {
+        return metadata.image().metadataVersion() >= MetadataVersion.GATEWAY_SCANS;
     }
 
     private GatewayClient client(ConnectionState connection) {

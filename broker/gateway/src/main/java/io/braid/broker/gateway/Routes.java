@@ -67,8 +67,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The APIs that a gateway accepts, and the routing of each. These are all client and operator APIs except
- * MetadataWatch and scans. Immutable.
+ * The APIs that a gateway accepts, and the routing of each. These are all client and operator APIs. Immutable.
  */
 final class Routes {
     private static final short NONE = Errors.NONE.code();
@@ -160,7 +159,8 @@ final class Routes {
         return ApiKeys.hasId(key)
                 ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
                 : key == WatchApi.DIRECT_KEY
-                        || key == ScanApis.RESUME_POINTS
+                        || key == WatchApi.KEY
+                        || ScanApis.CATALOG.api(key).isPresent()
                         || OperatorApis.CATALOG.api(key).isPresent()
                         || FeedApis.CATALOG.api(key).isPresent()
                         || PageApis.CATALOG.api(key).isPresent();

@@ -200,9 +200,9 @@ class RoutesTest {
     }
 
     @Test
-    void unforwardedApisAreNotAdvertised() {
+    void onlyClientApisAreAccepted() {
         assertThat(routes.has(ApiKeys.ALTER_PARTITION.id)).isFalse();
-        assertThat(routes.has((short) 10_050)).isFalse();
+        assertThat(routes.has((short) 10_050)).isTrue();
         assertThat(routes.has(ApiKeys.METADATA.id)).isTrue();
         assertThat(routes.has(PageApis.GROUPS)).isTrue();
     }

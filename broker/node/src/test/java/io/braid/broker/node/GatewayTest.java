@@ -18,7 +18,6 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.page.TopicSumsResponse;
-import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -423,13 +422,11 @@ class GatewayTest {
     }
 
     @Test
-    void allApisExceptWatchesAndScansAreAdvertised() throws Exception {
+    void allApisExceptTheWatchAreAdvertised() throws Exception {
         String brokers = cluster.bootstrap();
         Set<Short> missing = offered(brokers.substring(0, brokers.indexOf(',')));
         missing.removeAll(offered(cluster.gateway(1)));
-        assertThat(missing)
-                .containsExactlyInAnyOrder(
-                        WatchApi.KEY, ScanApis.SCAN_FETCH, ScanApis.LOCATE_OFFSETS, ScanApis.LIST_MATCHES);
+        assertThat(missing).containsExactly(WatchApi.KEY);
     }
 
     @Test
