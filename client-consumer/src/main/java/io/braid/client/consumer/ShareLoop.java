@@ -9,11 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 
@@ -33,6 +31,7 @@ final class ShareLoop {
     private final ShareContext context;
     private final List<String> topics;
     private final ShareRouting routing;
+    private final SharePartitions none = new SharePartitions();
     private final Map<BrokerNode, Broker> brokers = new HashMap<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private ShareMembership membership; // null until the first pass
@@ -111,13 +110,13 @@ final class ShareLoop {
         }
     }
 
-    private void pollBrokers(Map<BrokerNode, Set<TopicIdPartition>> wanted, long nowNs) {
+    private void pollBrokers(Map<BrokerNode, SharePartitions> wanted, long nowNs) {
         wanted.keySet().forEach(this::broker);
         int demandPerBroker = wanted.isEmpty() ? 0 : (context.locks().demand() + wanted.size() - 1) / wanted.size();
         for (BrokerNode node : List.copyOf(brokers.keySet())) {
             Broker broker = brokers.get(node);
             broker.acknowledgements().poll(nowNs);
-            broker.session().poll(wanted.getOrDefault(node, Set.of()), demandPerBroker, nowNs);
+            broker.session().poll(wanted.getOrDefault(node, none), demandPerBroker, nowNs);
             if (!wanted.containsKey(node)
                     && broker.session().idle()
                     && broker.acknowledgements().idle()

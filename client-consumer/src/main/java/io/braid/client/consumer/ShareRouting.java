@@ -5,10 +5,8 @@ import io.braid.client.routing.BrokerNode;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPartitions;
@@ -18,7 +16,7 @@ final class ShareRouting {
     private final ClusterClient cluster;
     private final Map<TopicIdPartition, Long> pausedUntilNs = new HashMap<>();
     private List<TopicPartitions> assignment = List.of();
-    private Map<BrokerNode, Set<TopicIdPartition>> byLeader = Map.of();
+    private Map<BrokerNode, SharePartitions> byLeader = Map.of();
     private RoutingTable table; // null if byLeader is stale
     private boolean incomplete;
 
@@ -47,7 +45,7 @@ final class ShareRouting {
     }
 
     /** Returns the partitions to fetch. The sets are never modified, and are reused until something changes. */
-    Map<BrokerNode, Set<TopicIdPartition>> byLeader() {
+    Map<BrokerNode, SharePartitions> byLeader() {
         if (!cluster.routing().equals(table)) {
             table = cluster.routing();
             byLeader = new HashMap<>();
@@ -67,10 +65,10 @@ final class ShareRouting {
             incomplete = true;
             return;
         }
-        Set<TopicIdPartition> led = byLeader.computeIfAbsent(leader, unused -> new LinkedHashSet<>());
-        TopicIdPartition partition = new TopicIdPartition(route.id(), index, route.name());
-        if (!pausedUntilNs.containsKey(partition)) {
-            led.add(partition);
+        SharePartitions led = byLeader.computeIfAbsent(leader, unused -> new SharePartitions());
+        if (pausedUntilNs.isEmpty()
+                || !pausedUntilNs.containsKey(new TopicIdPartition(route.id(), index, route.name()))) {
+            led.add(route.id(), route.name(), index);
         }
     }
 }

@@ -6,16 +6,10 @@ import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.network.LeasedResponse;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
@@ -37,6 +31,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 final class ShareSession implements BrokerLink.Listener {
     private static final int MAX_WAIT_MS = 500;
     private static final int MAX_BYTES = 4 << 20;
+    /** A broker needs several objects for each partition of a request, but only a bit for an idle partition of a session. */
+    private static final int MAX_CHANGES_PER_TOPIC = 10_000;
+
     private static final byte RECORD_LIMIT_MODE = 1;
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -44,8 +41,9 @@ final class ShareSession implements BrokerLink.Listener {
     private final ShareRouting routing;
     private final BrokerLink link;
     private final Backoff backoff;
-    private final Map<Uuid, String> topicNames = new HashMap<>();
-    private Set<TopicIdPartition> partitions = Set.of(); // as the broker knows them
+
+    private SharePartitions partitions = new SharePartitions(); // as the broker knows them
+    private SharePartitions announced; // the wanted set that equals them, or null
     private int epoch;
     private boolean inFlight;
     private long sentNs;
@@ -62,7 +60,7 @@ final class ShareSession implements BrokerLink.Listener {
         return !inFlight;
     }
 
-    void poll(Set<TopicIdPartition> wanted, int maxRecords, long nowNs) {
+    void poll(SharePartitions wanted, int maxRecords, long nowNs) {
         if (!wanted.isEmpty()) {
             link.ensure(nowNs);
         }
@@ -83,7 +81,7 @@ final class ShareSession implements BrokerLink.Listener {
         }
     }
 
-    private ShareFetchRequestData fetch(Set<TopicIdPartition> wanted, int maxRecords) {
+    private ShareFetchRequestData fetch(SharePartitions wanted, int maxRecords) {
         var request = new ShareFetchRequestData()
                 .setGroupId(context.group())
                 .setMemberId(context.memberId())
@@ -94,28 +92,32 @@ final class ShareSession implements BrokerLink.Listener {
                 .setMaxRecords(maxRecords)
                 .setBatchSize(maxRecords)
                 .setShareAcquireMode(RECORD_LIMIT_MODE);
-        if (!wanted.equals(partitions)) {
-            difference(wanted, partitions).forEach((id, indexes) -> {
-                // Growing this collection takes quadratic time for consecutive partitions.
-                FetchTopic topic =
-                        new FetchTopic().setTopicId(id).setPartitions(new FetchPartitionCollection(indexes.size() + 1));
-                indexes.forEach(index -> topic.partitions().add(new FetchPartition().setPartitionIndex(index)));
-                request.topics().add(topic);
-            });
-            difference(partitions, wanted).forEach((id, indexes) -> request.forgottenTopicsData()
-                    .add(new ForgottenTopic().setTopicId(id).setPartitions(indexes)));
-            wanted.forEach(partition -> topicNames.put(partition.topicId(), partition.topic()));
+        if (wanted != announced) {
+            addChanges(request, wanted);
+            boolean complete = wanted.minus(partitions, 1).isEmpty()
+                    && partitions.minus(wanted, 1).isEmpty();
+            announced = complete ? wanted : null;
+            request.setMaxWaitMs(complete ? MAX_WAIT_MS : 0);
         }
-        partitions = wanted;
         return request;
     }
 
-    private static Map<Uuid, List<Integer>> difference(Set<TopicIdPartition> all, Set<TopicIdPartition> except) {
-        return all.stream()
-                .filter(partition -> !except.contains(partition))
-                .collect(Collectors.groupingBy(
-                        TopicIdPartition::topicId,
-                        Collectors.mapping(TopicIdPartition::partition, Collectors.toList())));
+    private void addChanges(ShareFetchRequestData request, SharePartitions wanted) {
+        wanted.minus(partitions, MAX_CHANGES_PER_TOPIC).forEach((id, indexes) -> {
+            // Growing this collection takes quadratic time for consecutive partitions.
+            FetchTopic topic =
+                    new FetchTopic().setTopicId(id).setPartitions(new FetchPartitionCollection(indexes.size() + 1));
+            for (int index : indexes) {
+                topic.partitions().add(new FetchPartition().setPartitionIndex(index));
+                partitions.add(id, wanted.name(id), index);
+            }
+            request.topics().add(topic);
+        });
+        partitions.minus(wanted, MAX_CHANGES_PER_TOPIC).forEach((id, indexes) -> {
+            indexes.forEach(index -> partitions.remove(id, index));
+            request.forgottenTopicsData()
+                    .add(new ForgottenTopic().setTopicId(id).setPartitions(indexes));
+        });
     }
 
     private void send(ApiKeys api, ApiMessage request, long nowNs) {
@@ -171,7 +173,7 @@ final class ShareSession implements BrokerLink.Listener {
         for (var topic : response.responses()) {
             for (PartitionData data : topic.partitions()) {
                 var partition =
-                        new TopicIdPartition(topic.topicId(), data.partitionIndex(), topicNames.get(topic.topicId()));
+                        new TopicIdPartition(topic.topicId(), data.partitionIndex(), partitions.name(topic.topicId()));
                 if (data.errorCode() != Errors.NONE.code()) {
                     onPartitionError(partition, data, nowNs);
                 } else if (!data.acquiredRecords().isEmpty()) {
@@ -225,8 +227,8 @@ final class ShareSession implements BrokerLink.Listener {
     /** Opens a new session after a backoff. */
     private void reset() {
         epoch = 0;
-        partitions = Set.of();
-        topicNames.clear();
+        partitions = new SharePartitions();
+        announced = null;
         notBeforeNs = System.nanoTime() + backoff.nextNs();
     }
 
