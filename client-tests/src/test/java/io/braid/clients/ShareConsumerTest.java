@@ -65,6 +65,19 @@ class ShareConsumerTest {
     }
 
     @Test
+    void wideTopicIsAnnouncedInSeveralRequests() throws Exception {
+        queue = new TestQueue(server.bootstrap(), new NewTopic("wide", 50_000, (short) 1));
+        queue.send("a", "b", "c", "d");
+        queue.start(1, delivery -> {});
+        queue.awaitDeliveries("a#1", "b#1", "c#1", "d#1");
+
+        queue.send("e", "f", "g");
+
+        queue.awaitDeliveries("a#1", "b#1", "c#1", "d#1", "e#1", "f#1", "g#1");
+        assertThat(queue.errors).isEmpty();
+    }
+
+    @Test
     void handlerDecidesTheOutcome() throws Exception {
         create("outcomes", "share.delivery.count.limit=2");
         queue.send("accept", "throw", "release", "reject", "unreadable");

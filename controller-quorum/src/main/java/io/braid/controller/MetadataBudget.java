@@ -67,6 +67,7 @@ public final class MetadataBudget {
                         .map(ConfigChange::resourceType)
                         .anyMatch(type -> type == ClusterImage.TOPIC_RESOURCE
                                 || type == ClusterImage.PREFIX_RULE_RESOURCE
+                                || type == ClusterImage.QUEUE_SUBSCRIPTION_RESOURCE
                                 || type == ClusterImage.GROUP_RESOURCE)
                 : !(command instanceof Command.AlterAcls || command instanceof Command.MovePartitions);
     }

@@ -78,6 +78,9 @@ public final class MetadataVersion {
     /** From this level on, a consumer group can divide the topics of a pattern by the hash of their names. */
     public static final short PATTERN_SLOTS = 15;
 
+    /** From this level on, the metadata stores the subscriptions of share groups, and queues store owners and packed cursors. */
+    public static final short QUEUE_SUBSCRIPTIONS = 15;
+
     /** From this level on, queues accept more forms of due times. */
     public static final short QUEUE_TIME_FORMS = 15;
 

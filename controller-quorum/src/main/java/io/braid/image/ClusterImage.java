@@ -58,6 +58,8 @@ public final class ClusterImage {
     public static final byte TOPIC_PREFIX_RESOURCE = 101;
     /** The Braid-specific resource type for prefix rules. The name is the prefix. */
     public static final byte PREFIX_RULE_RESOURCE = 102;
+    /** The Braid-specific resource type for the subscriptions of share groups. */
+    public static final byte QUEUE_SUBSCRIPTION_RESOURCE = 110;
 
     final TopicTable topics;
     final HashTrie<ConfigKey, ResourceConfig> configs;

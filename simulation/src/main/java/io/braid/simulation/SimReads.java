@@ -174,6 +174,11 @@ final class SimReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     @Override
+    public void watchTopic(Uuid topicId, FetchInterest interest) {
+        throw new UnsupportedOperationException("simulated topics are not wide");
+    }
+
+    @Override
     public RangeSnapshot range(TopicRanges selected) {
         throw new UnsupportedOperationException("simulated clients do not locate offsets");
     }

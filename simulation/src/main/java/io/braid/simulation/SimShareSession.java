@@ -4,6 +4,7 @@ import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +39,11 @@ final class SimShareSession {
             this.partition = partition;
             this.shardId = queues.shardIdOf(partition);
             ready.add(this);
+        }
+
+        @Override
+        public TopicWaiter topicWaiter() {
+            throw new UnsupportedOperationException("simulated topics are not wide");
         }
 
         @Override

@@ -88,6 +88,7 @@ final class QueueRole implements AutoCloseable {
                 ClientMemory.isPerUser(node.config()));
         ShareServices services = new ShareServices(
                 service,
+                stateTopic.subscriptions()::ensure,
                 metadata::image,
                 group -> settings.of(metadata.image(), group).lockDurationMs(),
                 authorizer,

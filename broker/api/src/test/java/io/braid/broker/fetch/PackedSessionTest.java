@@ -374,6 +374,11 @@ class PackedSessionTest {
         }
 
         @Override
+        public void watchTopic(Uuid topicId, FetchInterest interest) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public RangeSnapshot range(TopicRanges selected) {
             throw new AssertionError("a fetch reads no ranges");
         }

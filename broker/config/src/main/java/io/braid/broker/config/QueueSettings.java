@@ -23,6 +23,11 @@ public record QueueSettings(
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
+    /** Returns the timestamp of a new queue's first record, {@link #LATEST} or {@link #EARLIEST}. */
+    public long startTimestampMs(long nowMs) {
+        return startAgeMs < 0 ? startAgeMs : Math.max(0, nowMs - startAgeMs);
+    }
+
     /** Returns whether a group setting applies to share groups. */
     public static boolean isShareGroupKey(String key) {
         return key.startsWith("share.") || key.startsWith("errors.deadletterqueue.");

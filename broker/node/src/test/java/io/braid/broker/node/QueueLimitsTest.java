@@ -5,11 +5,13 @@ import static io.braid.broker.node.RawShareMember.SESSIONLESS;
 import static org.apache.kafka.common.config.ConfigResource.Type.GROUP;
 
 import io.braid.broker.queue.core.QueueCore;
+import io.braid.broker.queue.core.WideTopics;
 import io.braid.broker.share.Acknowledgement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -69,12 +71,21 @@ class QueueLimitsTest {
             unit = "% of the coordinators' budget",
             error = "`POLICY_VIOLATION` for the partition")
     void queuesBeyondTheBudgetAreRejected() throws Exception {
-        try (var member = open("wide", PARTITIONS)) {
-            Waits.awaitLong("a rejection")
-                    .until(() -> member.call(member.request(SESSIONLESS, 1).setMaxWaitMs(0)).responses().stream()
-                            .flatMap(topic -> topic.partitions().stream())
-                            .anyMatch(partition -> partition.errorCode() == Errors.POLICY_VIOLATION.code()
-                                    && partition.errorMessage().contains(BUDGET)));
+        List<NewTopic> topics = IntStream.range(0, PARTITIONS / WideTopics.MAX_NARROW_PARTITIONS)
+                .mapToObj(i -> new NewTopic("narrow-" + i, WideTopics.MAX_NARROW_PARTITIONS, (short) 1))
+                .toList();
+        var created = admin.createTopics(topics);
+        try (var member = open("wide", 1)) {
+            ShareFetchRequestData request = member.request(SESSIONLESS, 1).setMaxWaitMs(0);
+            for (NewTopic topic : topics) {
+                RawShareMember.fetchOf("wide", created.topicId(topic.name()).get(), topic.numPartitions())
+                        .topics()
+                        .forEach(one -> request.topics().add(one.duplicate()));
+            }
+            Waits.awaitLong("a rejection").until(() -> member.call(request).responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .anyMatch(partition -> partition.errorCode() == Errors.POLICY_VIOLATION.code()
+                            && partition.errorMessage().contains(BUDGET)));
         }
         admin.deleteShareGroups(List.of("wide")).all().get();
     }

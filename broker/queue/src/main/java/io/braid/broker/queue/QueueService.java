@@ -13,11 +13,14 @@ import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.queue.core.Acquisition;
+import io.braid.broker.queue.core.QueueBudget;
 import io.braid.broker.queue.core.QueueCore;
 import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.queue.core.QueueRequest;
 import io.braid.broker.queue.core.QueueSummary;
 import io.braid.broker.queue.core.Suspensions;
+import io.braid.broker.queue.core.TopicIo;
+import io.braid.broker.queue.core.UnloadedQueues;
 import io.braid.broker.queue.read.Retention;
 import io.braid.broker.queue.read.StatusReader;
 import io.braid.broker.queue.store.CarriedQueues;
@@ -28,16 +31,20 @@ import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.DeadLetterTopics;
 import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueDelivery.Availability;
+import io.braid.broker.share.QueueDelivery.Delivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.QueueStatus;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.braid.image.Location;
 import io.braid.image.TopicImage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +53,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -62,6 +69,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private static final long FOLLOW_METADATA_MS = 1000;
     private static final int MAX_SENDS_PER_SHARD = 2;
     private static final int MAX_STATUS_READS = 2;
+    private static final int MAX_SURVEYS = 2;
 
     /**
      * The parts of a node that queues use.
@@ -95,13 +103,17 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private final RetentionChecks retentionChecks;
     private final CoordinatorPartitions<QueueCore, QueueRecord, QueueRequest<?>> partitions;
     private final Suspensions suspensions = new Suspensions();
-    private final AtomicLong heapBytes = new AtomicLong();
+    private final QueueBudget budget;
+    // Separate limits keep descriptions from delaying the start of a queue.
+    private final TaskLimit watchSurveys = new TaskLimit(MAX_SURVEYS);
+    private final TaskLimit statusSurveys = new TaskLimit(MAX_SURVEYS);
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
 
     public QueueService(Node node) {
         this.node = node;
+        budget = new QueueBudget(node.memory().budgetBytes());
         reads = new QueueReads(node.shards(), node.image(), node.topicNames(), node.readers());
         partitions = new CoordinatorPartitions<>(
                 QueueStateTopic.NAME, node.timer(), node.nodeId(), node.image(), this::createPartition);
@@ -114,15 +126,17 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             TopicImage topic, int partition) {
         int shardId = topic.shardOf(partition);
         TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
+        Executor inbox = task -> post(shardId, core -> task.run());
         QueueCore.Environment environment = new QueueCore.Environment(
                 shardId,
                 suspensions,
                 node.settings(),
                 (id, onNewRecords) -> new ShardQueueIo(
                         node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
-                task -> post(shardId, core -> task.run()),
+                TopicWatch.of(node, shardId, inbox, watchSurveys),
+                inbox,
                 node.events(),
-                heapBytes);
+                budget);
         return new CoordinatorPartition<>(
                 QueueStateTopic.NAME,
                 partition,
@@ -201,6 +215,11 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                 .handle((done, thrown) -> null);
     }
 
+    @Override
+    public void leaveTopics(int shardId, String group, TopicWaiter waiter) {
+        post(shardId, core -> core.leaveTopics(group, waiter));
+    }
+
     // ---- administration
 
     @Override
@@ -210,11 +229,34 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
 
     @Override
     public CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details) {
+        return administer(shardId, core -> core.unloaded(group).wideTopics(topics))
+                .thenCompose(wide -> Futures.all(wide.stream()
+                        .map(topicId -> new TopicSurveys(node)
+                                .survey(shardId, topicId, QueueSettings.EARLIEST, snapshots -> {}, statusSurveys)
+                                .thenApply(survey -> Map.entry(topicId, survey)))
+                        .toList()))
+                .thenCompose(surveys -> administer(shardId, core -> list(core, group, topics, surveys)))
+                .thenCompose(listing -> complete(listing, details));
+    }
+
+    /** Lists all partitions in one step, so that none is missed while it is packed or unpacked. */
+    private static UnloadedQueues.Listing list(
+            QueueCore core, String group, Set<Uuid> topics, List<Map.Entry<Uuid, TopicIo.Survey>> surveys) {
+        UnloadedQueues unloaded = core.unloaded(group);
+        var listing = new UnloadedQueues.Listing(new ArrayList<>(core.describe(group, topics)), new ArrayList<>());
+        listing.unread().addAll(unloaded.added(topics));
+        unloaded.list(surveys, listing);
+        surveys.forEach(survey -> unloaded.watchBacklogs(survey.getKey(), survey.getValue()));
+        return listing;
+    }
+
+    private CompletableFuture<List<QueueStatus>> complete(UnloadedQueues.Listing listing, boolean details) {
         TaskLimit limit = new TaskLimit(MAX_STATUS_READS);
-        return administer(shardId, core -> core.describe(group, topics))
-                .thenCompose(summaries -> Futures.all(summaries.stream()
+        return Futures.all(listing.unread().stream()
                         .map(summary -> limit.run(() -> status(summary, details)))
-                        .toList()));
+                        .toList())
+                .thenApply(read -> Stream.concat(read.stream(), listing.complete().stream())
+                        .toList());
     }
 
     /** An unreadable log must not hide the status, which reports that problem. */

@@ -20,12 +20,14 @@ public interface QueueDelivery {
      */
     record Demand(String member, String principal, int maxRecords, int maxBytes, boolean exact) {}
 
-    /** The state of a queue after a fetch. In every state but {@link #READY}, the waiter has been registered. */
+    /** The state of a queue after a fetch. A waiter need not fetch again until it is woken, except in {@link #READY} and {@link #READING}. */
     enum Availability {
         /** Fetch again without waiting: the queue returned records or an error, or the limits were reached before it. */
         READY,
         /** No record is available. */
         EMPTY,
+        /** Like {@link #EMPTY}, but only the {@link TopicWaiter} is registered, so the session can discard the waiter. */
+        IDLE,
         /** The queue is reading its log. Even a fetch that does not want to wait should wait briefly. */
         READING,
         /** An acknowledgement by this member could make more records available, so its fetch should wait only briefly. */
@@ -59,4 +61,7 @@ public interface QueueDelivery {
      * @param release whether to also release the member's records in these queues; their delivery counts
      */
     CompletableFuture<Void> leave(int shardId, String member, List<? extends QueueWaiter> waiters, boolean release);
+
+    /** Ends all registrations of a topic waiter in a shard. */
+    void leaveTopics(int shardId, String group, TopicWaiter waiter);
 }

@@ -20,11 +20,17 @@ public final class QueueStateTopic {
 
     private final MetadataSource metadata;
     private final InternalTopicCreator creator;
+    private final SubscriptionWriter subscriptions;
 
     public QueueStateTopic(MetadataSource metadata, PoolPolicy policy) {
         this.metadata = metadata;
+        this.subscriptions = new SubscriptionWriter(metadata);
         // The controller derives both counts from the pools.
         this.creator = new InternalTopicCreator(NAME, NewTopic.DEFAULT_COUNT, NewTopic.DEFAULT_COUNT, policy, metadata);
+    }
+
+    public SubscriptionWriter subscriptions() {
+        return subscriptions;
     }
 
     /** Completes with NONE once this broker's image has the topic, or with UNSUPPORTED_VERSION if share groups are not enabled. */

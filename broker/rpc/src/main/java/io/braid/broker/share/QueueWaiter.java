@@ -6,6 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public interface QueueWaiter {
     QueueId queue();
 
+    /** Returns the waiter that replaces this one while the partition is {@link QueueDelivery.Availability#IDLE}. */
+    TopicWaiter topicWaiter();
+
     /**
      * Reports that a fetch may now return records or an error, and ends the registration. Called on a shard thread,
      * possibly before the fetch that registered the waiter has completed; must not block, but may call {@link QueueDelivery}.

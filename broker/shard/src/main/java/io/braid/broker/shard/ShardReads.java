@@ -135,6 +135,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     @Override
+    public void watchTopic(Uuid topicId, FetchInterest interest) {
+        notifier.add(topicId, FetchInterest.ALL_PARTITIONS, interest);
+    }
+
+    @Override
     public long archivedLsn() {
         return log.archive().archivedLsn();
     }

@@ -689,6 +689,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */
         RangeSnapshot range(TopicRanges selected);
 
+        /** Registers an interest in {@link FetchInterest#ALL_PARTITIONS} of a topic. */
+        void watchTopic(Uuid topicId, FetchInterest interest);
+
         /** Returns false if a partition is not cached, which implies that it has no open transaction. */
         default boolean isCached(Uuid topicId, int storedAs) {
             return true;

@@ -41,7 +41,18 @@ public final class ShareGroupHeartbeatHandler
                 .thenCompose(missing -> missing.isFailure()
                         ? rejected(missing)
                         : groups.decide(
-                                request.groupId(), context -> new ShareHeartbeat(context, request, from).decide()));
+                                request.groupId(), context -> new ShareHeartbeat(context, request, from).decide()))
+                .thenApply(response -> {
+                    if (response.errorCode() == Errors.NONE.code()
+                            && request.memberEpoch() >= 0
+                            && request.subscribedTopicNames() != null) {
+                        // A fetch cannot name a topic that does not exist yet.
+                        request.subscribedTopicNames().forEach(topic -> stateTopic
+                                .subscriptions()
+                                .ensure(caller.principal(), request.groupId(), topic));
+                    }
+                    return response;
+                });
     }
 
     private ApiError check(Caller caller, ShareGroupHeartbeatRequestData request) {

@@ -14,6 +14,9 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueSubscriptions;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.EmptyPools;
 import io.braid.image.ShardImage;
@@ -57,6 +60,8 @@ public final class ClusterQueues {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MS = 100;
     private static final int MAX_ATTEMPTS = 30;
+    private static final ApiError STILL_SUBSCRIBED = new ApiError(
+            Errors.REQUEST_TIMED_OUT, "The controller did not delete the group's subscriptions. Try again.");
     private static final ApiError MOVING =
             new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, "A partition is moving to another shard. Try again.");
 
@@ -193,11 +198,27 @@ public final class ClusterQueues {
         });
     }
 
-    /** Deletes a group's queues, and returns the topics that had any. */
+    /** Deletes a group's queues and subscriptions, and returns the topics that had queues. */
     public CompletableFuture<Result<Set<Uuid>>> delete(String group, Set<Uuid> topics) {
-        return run(
-                Operation.DELETE, group, () -> shardsOf(topics), all -> all.flatMap(one -> one.deletedTopics().stream())
-                        .collect(Collectors.toSet()));
+        return run(Operation.DELETE, group, () -> shardsOf(topics), all -> all.flatMap(
+                                one -> one.deletedTopics().stream())
+                        .collect(Collectors.toSet()))
+                .thenCompose(deleted -> unsubscribe(group, topics, deleted));
+    }
+
+    /** Reports a failure of the controller for all shards, so that the caller repeats the deletion. */
+    private <T> CompletableFuture<Result<T>> unsubscribe(String group, Set<Uuid> topics, Result<T> deleted) {
+        List<ConfigChange> changes = QueueSubscriptions.removal(metadata.image(), group, topics);
+        if (changes.isEmpty() || deleted.error().isFailure()) {
+            return CompletableFuture.completedFuture(deleted);
+        }
+        return metadata.submit(new Command.AlterConfigs(changes, false))
+                .handle((result, thrown) -> thrown == null && result.ok()
+                        ? deleted
+                        : new Result<>(
+                                deleted.value(),
+                                shardsOf(topics).stream()
+                                        .collect(Collectors.toMap(Shard::id, shard -> STILL_SUBSCRIBED))));
     }
 
     /** Offers a group's dead-lettered records to it again, and returns their number. */

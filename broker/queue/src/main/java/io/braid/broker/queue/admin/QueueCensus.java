@@ -7,6 +7,7 @@ import io.braid.broker.share.LedQueues;
 import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueTotals;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -92,11 +94,22 @@ public final class QueueCensus {
     }
 
     private CompletableFuture<Counts> count(List<Integer> shards, List<List<String>> groupsByShard) {
-        Map<String, List<Integer>> shardsByGroup = new TreeMap<>();
+        Map<String, Set<Integer>> shardsByGroup = new TreeMap<>();
         for (int i = 0; i < shards.size(); i++) {
             for (String group : groupsByShard.get(i)) {
-                shardsByGroup.computeIfAbsent(group, id -> new ArrayList<>()).add(shards.get(i));
+                shardsByGroup.computeIfAbsent(group, id -> new TreeSet<>()).add(shards.get(i));
             }
+        }
+        // An added partition has a backlog even if its shard has never seen the group.
+        ClusterImage image = metadata.image();
+        Set<Integer> ledShards = Set.copyOf(shards);
+        for (String group : QueueSubscriptions.groups(image)) {
+            QueueSubscriptions.grownTopics(image, group).stream()
+                    .flatMap(topic -> topic.shardIds().stream())
+                    .filter(ledShards::contains)
+                    .forEach(shard -> shardsByGroup
+                            .computeIfAbsent(group, id -> new TreeSet<>())
+                            .add(shard));
         }
         return sum(shardsByGroup.keySet(), shardsByGroup, false).thenCompose(all -> {
             long partitions =
@@ -111,7 +124,7 @@ public final class QueueCensus {
     }
 
     private CompletableFuture<List<NamedTotals>> sum(
-            Collection<String> groups, Map<String, List<Integer>> shardsByGroup, boolean details) {
+            Collection<String> groups, Map<String, Set<Integer>> shardsByGroup, boolean details) {
         List<NamedTotals> sums = new ArrayList<>();
         CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
         for (String group : groups) {
@@ -121,7 +134,7 @@ public final class QueueCensus {
         return previous.thenApply(done -> sums);
     }
 
-    private CompletableFuture<List<QueueStatus>> describe(String group, List<Integer> shards, boolean details) {
+    private CompletableFuture<List<QueueStatus>> describe(String group, Set<Integer> shards, boolean details) {
         return Futures.concat(shards.stream()
                 .map(id -> orEmpty(led.describe(id, group, Set.of(), details)))
                 .toList());

@@ -10,6 +10,9 @@ public record Acquisition(
         Errors error, String message, List<AcquiredRange> ranges, QueueDelivery.Availability availability) {
     static final Acquisition SKIPPED = of(List.of(), QueueDelivery.Availability.READY);
 
+    static final Acquisition IDLE = of(List.of(), QueueDelivery.Availability.IDLE);
+    static final Acquisition READING = of(List.of(), QueueDelivery.Availability.READING);
+
     static Acquisition of(List<AcquiredRange> ranges, QueueDelivery.Availability availability) {
         return new Acquisition(Errors.NONE, "", ranges, availability);
     }

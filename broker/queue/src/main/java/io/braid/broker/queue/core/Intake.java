@@ -86,6 +86,16 @@ final class Intake {
         cursor = offset;
     }
 
+    /** Continues at a packed cursor. Unlike after a reset, deleted records from it on count as lost. */
+    void resumeAt(long offset) {
+        cursor = offset;
+    }
+
+    /** Returns whether a reset may have left the cursor below the log start. */
+    boolean isRequested() {
+        return requested;
+    }
+
     boolean isStarted() {
         return cursor != UNKNOWN;
     }
@@ -198,6 +208,14 @@ final class Intake {
                 queue.warn(obstacle);
             }
         }
+        if (ahead == null
+                && unread
+                && isStarted()
+                && obstacle.isEmpty()
+                && unfinished.isEmpty()
+                && !queue.memory().mayAdmit()) {
+            obstacle = QueueMemory.EXHAUSTED; // the result of a scan needs memory too
+        }
         unfinished.promoteDue();
     }
 
@@ -272,6 +290,10 @@ final class Intake {
         }
         Unfinished unfinished = queue.unfinished();
         long pollMs = nowMs + DelayedSpans.SOON_MS / 4;
+        if (obstacle.equals(QueueMemory.EXHAUSTED)) {
+            // Any number of queues can wait for memory, so together they poll about once per millisecond.
+            return Math.max(pollMs, Math.min(nowMs + queue.queuesInShard(), unfinished.spans.nextDueMs()));
+        }
         if (!obstacle.isEmpty() || unfinished.history.isRedriving() || unfinished.tenants.hasStarving()) {
             return pollMs;
         }
@@ -297,14 +319,14 @@ final class Intake {
     }
 
     private void findStart() {
-        long ageMs = queue.settings().startAgeMs();
-        await(queue.io().findOffset(ageMs < 0 ? ageMs : Math.max(0, queue.nowMs() - ageMs)), offset -> {
+        await(queue.io().findOffset(queue.startTimestampMs()), offset -> {
             cursor = offset;
             queue.requireWrite(); // another leader could find a later offset
         });
     }
 
     private void scanForward() {
+        queue.onForwardScan();
         unread = false;
         int items =
                 queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;

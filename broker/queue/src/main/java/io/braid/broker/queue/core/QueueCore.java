@@ -16,6 +16,8 @@ import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -27,10 +29,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -54,21 +56,23 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
      * The surroundings of a core.
      *
      * @param inbox runs a task within a later request, from any thread; it may drop the task only after the core is unloaded
-     * @param nodeBytes the heap that the queues of all shards use
+     * @param budget shared by all shards of the node
      */
     public record Environment(
             int shardId,
             Suspensions suspensions,
             BiFunction<ClusterImage, String, QueueSettings> settings,
             QueueIo.Factory io,
+            TopicIo topics,
             Executor inbox,
             QueueEvents events,
-            AtomicLong nodeBytes) {}
+            QueueBudget budget) {}
 
     private final Environment environment;
     private final MemoryAccount account;
     private final QueueTable queues;
     private final QueueMoves moves;
+    private final WideTopics wideTopics;
     private final Map<QueueId, ReplayedRows> replayed = new LinkedHashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
     private final ScanSlots scans = new ScanSlots();
@@ -85,6 +89,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         this.environment = environment;
         this.account = account;
         queues = new QueueTable(account);
+        wideTopics = new WideTopics(this, queues);
         moves = new QueueMoves(this, queues, environment.shardId(), environment.suspensions());
     }
 
@@ -104,7 +109,13 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
                 results.add(Acquisition.failed(moves.unavailable(waiter.queue()), ""));
                 continue;
             }
-            Errors error = queues.find(id) == null ? admit(id, demand.principal(), 0) : Errors.NONE;
+            if (queues.find(id) == null && wideTopics.covers(id)) {
+                results.add(wideTopics.acquire(waiter, allowance));
+                continue;
+            }
+            Errors error = queues.find(id) == null
+                    ? admit(id, demand.principal(), QueueBudget.Owner.of(demand.principal()), 0)
+                    : Errors.NONE;
             if (error != Errors.NONE) {
                 results.add(Acquisition.failed(error, error == Errors.UNKNOWN_TOPIC_ID ? "" : MemoryAccount.EXHAUSTED));
             } else if (allowance.isSpent()) {
@@ -141,8 +152,19 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         ifPresent(waiter.queue(), queue -> queue.leave(member, waiter, release));
     }
 
+    public void leaveTopics(String group, TopicWaiter waiter) {
+        wideTopics.of(group, Set.of()).forEach(topic -> topic.leave(waiter));
+    }
+
     public List<String> groups() {
-        return queues.groups();
+        return Stream.concat(queues.groups().stream(), wideTopics.groups().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a group's partitions that have a start offset but no queue in memory. */
+    public UnloadedQueues unloaded(String group) {
+        return new UnloadedQueues(this, queues, environment.shardId(), group);
     }
 
     public List<QueueSummary> describe(String group, Set<Uuid> topics) {
@@ -159,7 +181,9 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
             return QueueMoves.SWITCHING;
         }
         ShareQueue old = queues.find(id);
-        Errors error = old == null || image.topic(id.topicId()).isEmpty() ? admit(id, "", 0) : Errors.NONE;
+        Errors error = old == null || image.topic(id.topicId()).isEmpty()
+                ? admit(id, "", QueueBudget.Owner.UNKNOWN, 0)
+                : Errors.NONE;
         if (error == Errors.NONE) {
             if (old != null) {
                 forget(old);
@@ -175,7 +199,11 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     public Set<Uuid> delete(String group, Set<Uuid> topics) {
         List<ShareQueue> deleted = queues.of(group, topics);
         deleted.forEach(this::delete);
-        return deleted.stream().map(queue -> queue.id().topicId()).collect(Collectors.toSet());
+        List<WideTopic> wide = wideTopics.of(group, topics);
+        wide.forEach(wideTopics::delete);
+        return Stream.concat(deleted.stream().map(ShareQueue::id), wide.stream().map(WideTopic::id))
+                .map(QueueId::topicId)
+                .collect(Collectors.toSet());
     }
 
     void delete(ShareQueue queue) {
@@ -198,6 +226,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     /** Deletes the queues of deleted topics, starts those that have moved here, and applies changed settings to queues whose fetches are waiting. Visits all queues. */
     public void followMetadata() {
+        wideTopics.followMetadata();
         for (ShareQueue queue : queues.all()) {
             if (image.topic(queue.id().topicId()).isEmpty()) {
                 delete(queue);
@@ -248,12 +277,12 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         }
     }
 
-    Errors admit(QueueId id, String principal, long rowBytes) {
+    Errors admit(QueueId id, String principal, QueueBudget.Owner owner, long rowBytes) {
         Optional<TopicImage> topic = image.topic(id.topicId());
         if (topic.isEmpty()) {
             return Errors.UNKNOWN_TOPIC_ID;
         }
-        return nodeUsesLessThan(NODE_PERCENT)
+        return budget().fits(owner, rowBytes, 100)
                         && account.admits(
                                 id.group(),
                                 principal,
@@ -279,7 +308,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         }
     }
 
-    private ShareQueue create(String name, QueueId id) {
+    ShareQueue create(String name, QueueId id) {
         ShareQueue queue =
                 new ShareQueue(this, name, id, image.topic(id.topicId()).orElseThrow());
         queues.add(queue);
@@ -290,11 +319,15 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     @Override
     public void apply(QueueRecord record) {
+        queues.onLogged(record);
+        if (record.id().partition() == WideTopic.PARTITION) {
+            wideTopics.apply(record);
+            return;
+        }
         ReplayedRows rows = replayed.computeIfAbsent(record.id(), any -> new ReplayedRows());
         long before = rows.heapBytes();
         rows.apply(record);
         account.add(record.id().group(), rows.heapBytes() - before);
-        queues.onLogged(record);
         if (record.isDeletion()) {
             replayed.remove(record.id());
         }
@@ -305,6 +338,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     public void onLoaded(ClusterImage current, long timeMs) {
         image = current;
         nowMs = timeMs;
+        wideTopics.followMetadata();
         for (QueueId id : List.copyOf(replayed.keySet())) {
             ReplayedRows rows = replayed.remove(id);
             account.add(id.group(), -rows.heapBytes());
@@ -315,6 +349,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     @Override
     public List<DeferredResponse<?>> onUnload(Errors error) {
         queues.all().forEach(ShareQueue::close);
+        wideTopics.all().forEach(WideTopic::close);
         return List.of();
     }
 
@@ -330,7 +365,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     public Decision<QueueRecord, QueueRequest<?>> tick(ClusterImage current, long timeMs) {
         image = current;
         nowMs = timeMs;
-        deadlines.due(nowMs).forEach(name -> queues.named(name).begin().settle());
+        deadlines.due(nowMs).forEach(name -> queues.named(name).onDeadline());
         return decision();
     }
 
@@ -374,17 +409,39 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         queue.close();
     }
 
+    void forget(WideTopic topic) {
+        queues.remove(topic);
+        deadlines.cancel(topic.name);
+        topic.close();
+    }
+
     void schedule(ShareQueue queue, long deadlineMs) {
         deadlines.schedule(queue.name, Math.max(nowMs, deadlineMs));
     }
 
-    boolean nodeUsesLessThan(int percent) {
-        return environment.nodeBytes().get() < account.budgetBytes() / 100 * percent;
+    void schedule(WideTopic topic, long deadlineMs) {
+        deadlines.schedule(topic.name, deadlineMs);
     }
 
-    void charge(String group, long moreBytes) {
+    QueueBudget budget() {
+        return environment.budget();
+    }
+
+    void charge(String group, QueueBudget.Owner owner, long moreBytes) {
         account.add(group, moreBytes);
-        environment.nodeBytes().addAndGet(moreBytes);
+        budget().charge(owner, moreBytes);
+    }
+
+    boolean storesOwners() {
+        return image.metadataVersion() >= MetadataVersion.QUEUE_SUBSCRIPTIONS;
+    }
+
+    WideTopics wideTopics() {
+        return wideTopics;
+    }
+
+    TopicIo topicIo() {
+        return environment.topics();
     }
 
     boolean mayWarn() {

@@ -16,12 +16,11 @@ final class QueueMemory {
                     + " Fix the failing records, give the broker a larger heap, or raise "
                     + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
 
-    private static final int GUARANTEED_BYTES = 4096;
     private static final int GRANT_BYTES = 16 << 10;
 
-    // As the node's queues fill their limit, optional state stops growing first, then large queues, then small ones.
-    private static final int OPTIONAL_PERCENT = 35;
-    private static final int LARGE_QUEUES_PERCENT = 50;
+    // As an owner's queues fill its capacity, optional state stops growing first, then large queues, then small ones.
+    private static final int OPTIONAL_PERCENT = 58;
+    static final int LARGE_QUEUES_PERCENT = 83;
     private static final int LARGE_QUEUE_BYTES = 512 << 10;
 
     /** The size of a range and its lane. */
@@ -31,6 +30,8 @@ final class QueueMemory {
     private final QueueCore core;
     private final MemoryAccount account;
     private String principal = "";
+    private QueueBudget.Owner owner = QueueBudget.Owner.UNKNOWN;
+    private boolean hasSlot;
     private long chargedBytes;
     /** The size up to which the account has admitted growth in this step. */
     private long grantedBytes;
@@ -41,8 +42,29 @@ final class QueueMemory {
         account = core.account();
     }
 
-    void chargeTo(String user) {
+    /** Names the user of a fetch, who becomes the owner if there is none. Returns whether the owner has changed. */
+    boolean chargeTo(String user) {
         principal = user;
+        boolean unowned = owner.equals(QueueBudget.Owner.UNKNOWN);
+        if (unowned) {
+            setOwner(QueueBudget.Owner.of(user));
+        }
+        return unowned;
+    }
+
+    void setOwner(QueueBudget.Owner next) {
+        releaseSlot();
+        core.budget().charge(owner, -chargedBytes);
+        core.budget().charge(next, chargedBytes);
+        owner = next;
+    }
+
+    QueueBudget.Owner owner() {
+        return owner;
+    }
+
+    private boolean ownerIsBelow(int percent) {
+        return core.budget().fits(owner, 0, percent);
     }
 
     private long limitBytes() {
@@ -53,7 +75,7 @@ final class QueueMemory {
         long bytes = queue.heapBytes();
         if (bytes >= grantedBytes
                 && bytes < limitBytes()
-                && core.nodeUsesLessThan(bytes < LARGE_QUEUE_BYTES ? QueueCore.NODE_PERCENT : LARGE_QUEUES_PERCENT)
+                && ownerIsBelow(bytes < LARGE_QUEUE_BYTES ? 100 : LARGE_QUEUES_PERCENT)
                 && account.admits(
                         queue.id().group(),
                         principal,
@@ -68,12 +90,29 @@ final class QueueMemory {
     /** Returns whether the cursor may pass more records. */
     boolean mayAdmit() {
         Unfinished unfinished = queue.unfinished();
-        return unfinished.heapBytes() - unfinished.history.heapBytes() < GUARANTEED_BYTES || mayGrow();
+        return mayGrow()
+                || (unfinished.heapBytes() - unfinished.history.heapBytes() < QueueBudget.SLOT_BYTES && takeSlot());
+    }
+
+    private boolean takeSlot() {
+        hasSlot = hasSlot || core.budget().tryTakeSlot(owner);
+        return hasSlot;
+    }
+
+    void releaseSlot() {
+        if (hasSlot) {
+            hasSlot = false;
+            core.budget().releaseSlot(owner);
+        }
     }
 
     /** Returns whether records below the cursor may become ranges. */
     boolean mayAddRanges() {
-        return queue.unfinished().ranges.size() < GUARANTEED_RANGES || mayGrow();
+        Unfinished unfinished = queue.unfinished();
+        // One ready range needs no slot, because finishing these records is the only way to free their memory.
+        return mayGrow()
+                || (unfinished.ranges.size() < GUARANTEED_RANGES
+                        && (unfinished.tenants.readyRecords() == 0 || takeSlot()));
     }
 
     /** Returns whether there is memory to spare for records that are needed only later. */
@@ -81,8 +120,8 @@ final class QueueMemory {
         return queue.heapBytes() < limitBytes() / 2 && isPlentiful();
     }
 
-    private boolean isPlentiful() {
-        return core.nodeUsesLessThan(OPTIONAL_PERCENT) && !account.isNodeNearlyFull();
+    boolean isPlentiful() {
+        return ownerIsBelow(OPTIONAL_PERCENT) && !account.isNodeNearlyFull();
     }
 
     /** Returns the number of one tenant's ranges that may wait for a time: those that fill half of the queue's limit. */
@@ -91,12 +130,14 @@ final class QueueMemory {
     }
 
     long historyLimitBytes(long currentBytes) {
-        return isPlentiful() ? account.budgetBytes() / 100 * QueueCore.HISTORY_PERCENT : currentBytes;
+        return ownerIsBelow(OPTIONAL_PERCENT) && (!account.isNodeNearlyFull() || mayGrow())
+                ? account.budgetBytes() / 100 * QueueCore.HISTORY_PERCENT
+                : currentBytes;
     }
 
     /** Ends a step. */
     void charge(long bytes) {
-        core.charge(queue.id().group(), bytes - chargedBytes);
+        core.charge(queue.id().group(), owner, bytes - chargedBytes);
         chargedBytes = bytes;
         grantedBytes = 0;
     }

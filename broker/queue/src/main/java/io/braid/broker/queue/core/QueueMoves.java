@@ -36,7 +36,7 @@ public final class QueueMoves {
 
     /** Returns the state of a suspended copy. Reloads its queues from that state, which drops their locks and I/O. */
     public List<QueueRecord> export(Uuid topicId, int storedAs) {
-        List<QueueRecord> all = new ArrayList<>();
+        List<QueueRecord> all = new ArrayList<>(core.wideTopics().export(topicId, storedAs));
         for (ShareQueue queue : queues.ofCopy(topicId, storedAs)) {
             List<QueueRecord> records = new ArrayList<>();
             queue.snapshot(records::add);
@@ -60,7 +60,7 @@ public final class QueueMoves {
         for (List<QueueRecord> records : state) {
             QueueId id = records.get(0).id();
             ReplayedRows rows = replay(records);
-            Errors error = core.admit(id, "", rows.heapBytes());
+            Errors error = core.admit(id, "", QueueBudget.Owner.of(rows), rows.heapBytes());
             if (error != Errors.NONE) {
                 queues.ofCopy(topicId, storedAs).forEach(core::delete);
                 return new ApiError(error, error == Errors.POLICY_VIOLATION ? MemoryAccount.EXHAUSTED : null);
@@ -74,8 +74,18 @@ public final class QueueMoves {
     /** Returns whether a change to a group's queues could be lost, because one of them is being transferred. */
     public boolean isSwitching(String group, Set<Uuid> topics) {
         return queues.of(group, topics).stream()
-                .map(ShareQueue::id)
-                .anyMatch(id -> suspensions.contains(id) || isIncoming(id));
+                        .map(ShareQueue::id)
+                        .anyMatch(id -> suspensions.contains(id) || isIncoming(id))
+                || core.wideTopics().of(group, topics).stream().anyMatch(wide -> hasSuspended(wide.id()));
+    }
+
+    private boolean hasSuspended(QueueId wide) {
+        return core.image()
+                .topic(wide.topicId())
+                .filter(topic -> topic.relocations()
+                        .anyActive(move -> suspensions.contains(new QueueId(
+                                wide.group(), wide.topicId(), move.home().storedAs()))))
+                .isPresent();
     }
 
     private boolean isIncoming(QueueId stored) {

@@ -23,9 +23,16 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
     private static final int HEAP_BYTES_PER_RECORD = 700;
 
     private final Map<String, Map<QueueId, ShareQueue>> byGroup = new LinkedHashMap<>();
-    private final TreeMap<String, ShareQueue> byName = new TreeMap<>();
+    private final TreeMap<String, Entry> byName = new TreeMap<>();
     private final MemoryAccount account;
     private long loggedRows;
+
+    /** State with a deadline and a part of each snapshot. */
+    interface Entry {
+        void onDeadline();
+
+        void snapshot(Consumer<QueueRecord> records);
+    }
 
     QueueTable(MemoryAccount account) {
         this.account = account;
@@ -36,14 +43,22 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
         return byGroup.getOrDefault(id.group(), Map.of()).get(id);
     }
 
-    ShareQueue named(String name) {
+    Entry named(String name) {
         return byName.get(name);
+    }
+
+    void add(WideTopic topic) {
+        byName.put(topic.name, topic);
     }
 
     void add(ShareQueue queue) {
         byGroup.computeIfAbsent(queue.id().group(), any -> new LinkedHashMap<>())
                 .put(queue.id(), queue);
         byName.put(queue.name, queue);
+    }
+
+    void remove(WideTopic topic) {
+        byName.remove(topic.name);
     }
 
     void remove(ShareQueue queue) {
@@ -75,7 +90,9 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
     }
 
     List<ShareQueue> all() {
-        return List.copyOf(byName.values());
+        return byGroup.values().stream()
+                .flatMap(ofGroup -> ofGroup.values().stream())
+                .toList();
     }
 
     void onLogged(QueueRecord record) {

@@ -11,6 +11,7 @@ import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueDelivery.Availability;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
  * One share group's delivery state for one partition: a cursor ({@link Intake}) and the {@link Unfinished} records below it. Every
  * operation runs between {@link #begin} and {@link #settle}. A queue without unfinished records has no timer and writes nothing. Owned by the shard thread.
  */
-final class ShareQueue {
+final class ShareQueue implements QueueTable.Entry {
     private static final int IDLE_BYTES = 700;
     /** A queue reads ahead for this long after a fetch, even if no other fetch waits. */
     private static final long ACTIVE_MS = 10_000;
@@ -69,11 +70,15 @@ final class ShareQueue {
     private long writtenCursor = -1;
 
     private boolean mustWrite;
+    private boolean ownerWritten;
     private boolean hasDelivered;
     private long activeUntilMs;
     private long wakeAtMs;
     private String reported = "";
     private long reportedUntilMs;
+    /** Whether the queue was unpacked only so that retention checks see its backlog. */
+    private boolean backlogWatched;
+
     private boolean closed;
 
     /** Whether no operation has run since the queue was restored. It then has no timer and no I/O. */
@@ -94,7 +99,8 @@ final class ShareQueue {
     }
 
     void restore(ReplayedRows rows) {
-        rows.of(Row.Table.POSITION).forEach(intake::restore);
+        rows.of(Row.Table.POSITION).stream().filter(row -> row.key() == 0).forEach(intake::restore);
+        memory.setOwner(QueueBudget.Owner.of(rows));
         writtenCursor = intake.cursor();
         unfinished().restore(rows);
         memory.charge(heapBytes());
@@ -103,6 +109,11 @@ final class ShareQueue {
 
     void startAt(long offset) {
         intake.startAt(offset);
+        requireWrite();
+    }
+
+    void resumeAt(long cursor) {
+        intake.resumeAt(cursor);
         requireWrite();
     }
 
@@ -127,7 +138,10 @@ final class ShareQueue {
         if (view) {
             waiter.watchUrgency(urgent);
         }
-        memory.chargeTo(allowance.demand.principal());
+        if (memory.chargeTo(allowance.demand.principal())) {
+            ownerWritten = false;
+            mustWrite |= isStored() && core.storesOwners();
+        }
         Locks locks = unfinished().locks;
         // Searching for more free keys than can be locked would scatter later deliveries over the log.
         intake.fill(Math.max(1, Math.min(allowance.records(), settings.maxRecordLocks() - locks.records())));
@@ -193,6 +207,10 @@ final class ShareQueue {
         return records;
     }
 
+    void watchBacklog() {
+        backlogWatched = true;
+    }
+
     boolean mayLoseRecords() {
         return unfinished != null || losses != null || intake.hasUnread();
     }
@@ -229,6 +247,7 @@ final class ShareQueue {
     void onLost(long records) {
         if (records > 0) {
             losses().add(records);
+            backlogWatched = false;
             requireWrite();
         }
     }
@@ -279,13 +298,38 @@ final class ShareQueue {
             core.write(takeChanges());
         }
         core.schedule(this, deadlineMs(active));
+        if (!intake.isScanning() && unfinished.ranges.size() == 0) {
+            memory.releaseSlot();
+        }
         if (unfinished.isEmpty()) {
             unfinished = null;
         }
         memory.charge(heapBytes());
         if (!active && !isStored() && !intake.isScanning()) {
             core.forget(this);
+        } else if (isDrained(active) && core.wideTopics().covers(id)) {
+            packUnlessNeeded();
         }
+    }
+
+    private void packUnlessNeeded() {
+        long keepUntilMs = Math.max(activeUntilMs, reportedUntilMs);
+        if (!memory.isPlentiful()
+                || (nowMs() >= keepUntilMs && losses == null && !backlogWatched && !intake.isRequested())) {
+            core.wideTopics().pack(this, intake.cursor(), intake.hasUnread());
+        } else if (nowMs() < keepUntilMs) {
+            core.schedule(this, keepUntilMs);
+        }
+    }
+
+    /** Returns whether the cursor is the queue's only state, and no fetch needs a scan. */
+    private boolean isDrained(boolean active) {
+        return unfinished == null && isStored() && !intake.isScanning() && !(active && intake.hasUnread());
+    }
+
+    @Override
+    public void onDeadline() {
+        begin().settle();
     }
 
     /** Wakes one fetch at a time. Its acquisition wakes the next if records remain. */
@@ -319,6 +363,10 @@ final class ShareQueue {
     private QueueRecord takeChanges() {
         List<Row> rows = new ArrayList<>(1 + (unfinished == null ? 0 : unfinished.changes.size()));
         rows.add(intake.toRow());
+        if (!ownerWritten && core.storesOwners()) {
+            rows.add(memory.owner().toRow());
+            ownerWritten = true;
+        }
         if (unfinished != null) {
             unfinished.changes.drainTo(rows);
         }
@@ -329,10 +377,12 @@ final class ShareQueue {
     }
 
     /** Writes the pending changes first, so that the log is consistent after each of the records. */
-    void snapshot(Consumer<QueueRecord> records) {
+    @Override
+    public void snapshot(Consumer<QueueRecord> records) {
         if (!isStored()) {
             return;
         }
+        ownerWritten = false;
         records.accept(takeChanges());
         List<Stored> parts = new ArrayList<>();
         if (unfinished != null) {
@@ -352,6 +402,7 @@ final class ShareQueue {
     void close() {
         closed = true;
         memory.charge(0);
+        memory.releaseSlot();
         if (io != null) {
             io.close();
         }
@@ -381,6 +432,24 @@ final class ShareQueue {
                 settle();
             }
         });
+    }
+
+    /** Returns the argument for {@link QueueIo#findOffset}. */
+    long startTimestampMs() {
+        int partition = core.moves().clientId(id).partition();
+        boolean added = image().topic(id.topicId())
+                .filter(topic -> partition >= QueueSubscriptions.firstAdded(image(), id.group(), topic))
+                .isPresent();
+        return added ? QueueSettings.EARLIEST : settings.startTimestampMs(nowMs());
+    }
+
+    void onForwardScan() {
+        backlogWatched = false;
+        core.wideTopics().onForwardScan(id);
+    }
+
+    int queuesInShard() {
+        return core.state().keys().size();
     }
 
     QueueIo io() {

@@ -2,6 +2,7 @@ package io.braid.broker.queue.session;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.queue.core.WideTopics;
 import io.braid.broker.share.QueueId;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -20,6 +21,12 @@ final class PartitionAccess {
     static int shardOf(ClusterImage image, QueueId id) {
         Optional<TopicImage> topic = image.topic(id.topicId());
         return topic.isPresent() && has(topic.get(), id) ? topic.get().shardOf(id.partition()) : NO_SHARD;
+    }
+
+    static boolean isInWideTopic(ClusterImage image, QueueId id) {
+        return image.topic(id.topicId())
+                .filter(topic -> has(topic, id) && WideTopics.isWide(image, topic))
+                .isPresent();
     }
 
     static ApiError check(ClusterImage image, Authorizer authorizer, Caller caller, QueueId id) {

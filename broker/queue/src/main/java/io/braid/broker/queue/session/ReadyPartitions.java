@@ -21,6 +21,10 @@ final class ReadyPartitions {
         return byShard.isEmpty();
     }
 
+    int size() {
+        return byShard.values().stream().mapToInt(ArrayDeque::size).sum();
+    }
+
     void addLast(SessionPartition partition) {
         if (mark(partition)) {
             shardOf(partition).addLast(partition);

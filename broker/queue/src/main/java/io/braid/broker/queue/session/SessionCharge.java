@@ -23,7 +23,11 @@ public final class SessionCharge {
 
     /** Charges for this many partitions in total. Returns an error, and changes nothing, if they do not fit. */
     public ApiError resize(int partitions) {
-        long more = fixedBytes + (long) partitions * HeapMeter.SESSION_PARTITION_BYTES - chargedBytes;
+        return resize(partitions, 0);
+    }
+
+    ApiError resize(int partitions, long packedBytes) {
+        long more = fixedBytes + packedBytes + (long) partitions * HeapMeter.SESSION_PARTITION_BYTES - chargedBytes;
         if (more < 0) {
             heap.release(user, -more);
         } else if (!heap.tryTake(user, more)) {

@@ -2,6 +2,7 @@ package io.braid.broker.queue.session;
 
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One partition of a share session. Owned by the session, except for the methods of {@link QueueWaiter}. */
@@ -25,6 +26,11 @@ final class SessionPartition implements QueueWaiter {
         this.session = session;
         this.queue = queue;
         this.shardId = shardId;
+    }
+
+    @Override
+    public TopicWaiter topicWaiter() {
+        return session;
     }
 
     @Override

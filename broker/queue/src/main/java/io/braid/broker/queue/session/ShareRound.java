@@ -25,6 +25,11 @@ import org.apache.kafka.common.requests.ApiError;
  * <p>Owned by the session, except for {@link #claim}.
  */
 final class ShareRound {
+    /** The packed partitions that become ready at a time. No more follow while as many are reading their logs or have failed. */
+    static final int MAX_UNPACKED = 1024;
+    /** Each fetch unpacks some partitions, so that busy partitions do not starve the packed ones. */
+    private static final int UNPACKED_PER_FETCH = 256;
+
     /** The time that any fetch allows for queues that are reading their logs. */
     private static final long READING_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -97,6 +102,9 @@ final class ShareRound {
         if (request.opens()) { // as in Kafka, the first response lists every partition
             request.added().forEach(response::partition);
         }
+        if (request.wantsRecords() && session.hasDue()) {
+            session.unpack(session.ready().size() < MAX_UNPACKED ? UNPACKED_PER_FETCH : 1);
+        }
         advance();
     }
 
@@ -139,7 +147,7 @@ final class ShareRound {
             return;
         }
         long elapsedNs = System.nanoTime() - startNs;
-        while (!session.ready().isEmpty() && (!visited || elapsedNs < maxWaitNs + READING_WAIT_NS)) {
+        while ((!visited || elapsedNs < maxWaitNs + READING_WAIT_NS) && hasReady()) {
             List<SessionPartition> turn = session.ready().take();
             turn.removeIf(partition -> !admit(partition));
             if (!turn.isEmpty()) {
@@ -160,6 +168,13 @@ final class ShareRound {
         } else {
             park(reading.isEmpty() ? leftNs : Math.min(leftNs, Math.max(READING_RECHECK_NS, elapsedNs)));
         }
+    }
+
+    private boolean hasReady() {
+        return !session.ready().isEmpty()
+                || (locked.count() == 0
+                        && reading.size() + failed.size() < MAX_UNPACKED
+                        && session.unpack(MAX_UNPACKED));
     }
 
     private void park(long delayNs) {
@@ -204,7 +219,7 @@ final class ShareRound {
                 PartitionAccess.check(image, services.authorizer(), Caller.of(request.context()), partition.queue());
         if (error.isFailure()) {
             fail(partition, error);
-            if (failed.size() == session.partitionCount()) {
+            if (session.hasOnly(failed.size())) {
                 maxWaitNs = 0;
             }
             return false;
@@ -215,11 +230,12 @@ final class ShareRound {
             session.ready().addLast(partition);
             return false;
         }
-        partition.visited = true;
+
         return true;
     }
 
     private void visit(List<SessionPartition> turn) {
+        session.onVisit(request.context().principal(), turn);
         visited = true;
         int granted =
                 budget.reserve(Math.min(Math.min(maxBytes - locked.bytes(), MAX_VISIT_BYTES), quota.allowedBytes()));
@@ -272,6 +288,7 @@ final class ShareRound {
             case READY -> unserved.push(partition);
             case READING -> reading.add(partition);
             case HELD -> held.add(partition);
+            case IDLE -> session.onIdle(partition);
             case EMPTY -> {}
         }
     }

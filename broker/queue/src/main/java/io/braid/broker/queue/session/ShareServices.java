@@ -5,6 +5,7 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,9 +19,16 @@ import java.util.function.ToIntFunction;
  */
 public record ShareServices(
         QueueDelivery queues,
+        Subscriber subscriber,
         Supplier<ClusterImage> image,
         ToIntFunction<String> lockDurationMs,
         Authorizer authorizer,
         Function<RequestContext, ReadQuota> quotas,
         TrafficListener traffic,
-        ShareLimits limits) {}
+        ShareLimits limits) {
+    /** See {@code SubscriptionWriter.ensure}. */
+    @FunctionalInterface
+    public interface Subscriber {
+        boolean ensure(Principal user, String group, String topic);
+    }
+}

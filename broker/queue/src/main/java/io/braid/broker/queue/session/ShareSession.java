@@ -1,15 +1,21 @@
 package io.braid.broker.queue.session;
 
 import io.braid.broker.share.QueueId;
+import io.braid.broker.share.TopicWaiter;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -17,9 +23,11 @@ import org.apache.kafka.common.requests.ApiError;
  * One member's partitions on this broker. Serves the member's requests one at a time; a new request ends the wait of
  * the previous one. A sessionless request gets a temporary session, whose end releases no locks.
  *
- * <p>Owned by its {@link SerialExecutor}. Any thread may call {@link #submit}, {@link #wake}, {@link #endWait} and {@link #onDisconnect}.
+ * <p>Owned by its {@link SerialExecutor}. Any thread may call {@link #submit}, {@link #wake}, {@link #wakeAll}, {@link #endWait} and {@link #onDisconnect}.
  */
-final class ShareSession {
+final class ShareSession implements TopicWaiter {
+    private static final long SUBSCRIBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final ShareServices services;
     private final String group;
     private final String member;
@@ -29,6 +37,11 @@ final class ShareSession {
     private final Executor serial = new SerialExecutor();
     private final Map<QueueId, SessionPartition> partitions = new HashMap<>();
     private final ReadyPartitions ready = new ReadyPartitions();
+    private final PackedPartitions packed = new PackedPartitions();
+    /** The shards in which this session is a {@link TopicWaiter}. */
+    private final Set<Integer> idleShards = new HashSet<>();
+    /** The visited topics whose subscriptions may not be stored yet. */
+    private final Set<Uuid> unsubscribed = new HashSet<>();
 
     /** The requests and disconnects that wait for the current request. */
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>(2);
@@ -36,6 +49,10 @@ final class ShareSession {
     private volatile ShareRound round; // null between requests
     private ShareConnection owner; // null before the first request
     private int nextEpoch;
+    /** Whether a shard has ended a registration since the current visit started, so that its idle partitions may not wake the session. */
+    private boolean unregistered;
+
+    private long subscribeAtNs = System.nanoTime();
     private long lastDeliveryNs = System.nanoTime();
     private boolean closed;
 
@@ -87,6 +104,34 @@ final class ShareSession {
         return claimed;
     }
 
+    @Override
+    public void wake(Uuid topicId, int partition) {
+        serial.execute(() -> {
+            QueueId id = new QueueId(group, topicId, partition);
+            if (partitions.containsKey(id)) {
+                ready.addLast(partitions.get(id));
+                resumeRound();
+            } else if (packed.wake(id)) {
+                resumeRound();
+            }
+        });
+    }
+
+    @Override
+    public void wakeAll(Uuid topicId) {
+        serial.execute(() -> {
+            unregistered = true;
+            packed.wakeAll(topicId);
+            resumeRound();
+        });
+    }
+
+    private void resumeRound() {
+        if (round != null && round.claim()) {
+            round.resume();
+        }
+    }
+
     private void enqueue(Runnable step) {
         serial.execute(() -> {
             pending.add(step);
@@ -124,7 +169,7 @@ final class ShareSession {
     private void bind(ShareRequest request, ShareConnection connection) {
         if (owner != null) {
             owner.sessions().remove(this);
-            forget(List.copyOf(partitions.keySet()), false);
+            forgetAll(false);
         }
         owner = connection;
         connection.sessions().add(this);
@@ -135,9 +180,19 @@ final class ShareSession {
 
     /** Adds and forgets partitions, or closes the session if there is no memory for them. */
     private ApiError update(ShareRequest request) {
-        List<QueueId> added = new ArrayList<>(request.added());
-        added.removeIf(partitions::containsKey);
-        ApiError error = charge.resize(partitions.size() + added.size());
+        ClusterImage image = services.image().get();
+        List<QueueId> added = new ArrayList<>();
+        for (QueueId id : request.added()) {
+            if (partitions.containsKey(id) || packed.contains(id)) {
+                continue;
+            }
+            if (added.size() >= ShareRound.MAX_UNPACKED && PartitionAccess.isInWideTopic(image, id)) {
+                packed.addDue(id);
+            } else {
+                added.add(id);
+            }
+        }
+        ApiError error = charge.resize(partitions.size() + added.size(), packed.heapBytes());
         if (error.isFailure()) {
             close();
             return error;
@@ -145,15 +200,30 @@ final class ShareSession {
         if (temporary) { // no state remains that could rotate the partitions between requests
             Collections.shuffle(added, ThreadLocalRandom.current());
         }
-        ClusterImage image = services.image().get();
+
         for (QueueId named : added) {
             // All partitions share one copy of the group id, which may be long.
-            QueueId queue = new QueueId(group, named.topicId(), named.partition());
-            ready.addLast(partitions.computeIfAbsent(
-                    queue, id -> new SessionPartition(this, id, PartitionAccess.shardOf(image, id))));
+            addReady(image, new QueueId(group, named.topicId(), named.partition()));
         }
+        request.forgotten().forEach(packed::remove);
         forget(request.forgotten(), false);
-        return charge.resize(partitions.size());
+        return recharge();
+    }
+
+    private void addReady(ClusterImage image, QueueId queue) {
+        ready.addLast(partitions.computeIfAbsent(
+                queue, id -> new SessionPartition(this, id, PartitionAccess.shardOf(image, id))));
+    }
+
+    private ApiError recharge() {
+        return charge.resize(partitions.size(), packed.heapBytes());
+    }
+
+    private void forgetAll(boolean release) {
+        forget(List.copyOf(partitions.keySet()), release);
+        packed.clear();
+        idleShards.forEach(shard -> services.queues().leaveTopics(shard, group, this));
+        idleShards.clear();
     }
 
     private void forget(List<QueueId> ids, boolean release) {
@@ -180,7 +250,7 @@ final class ShareSession {
 
     private void close() {
         closed = true;
-        forget(List.copyOf(partitions.keySet()), !temporary);
+        forgetAll(!temporary);
         charge.release();
         owner.sessions().remove(this);
         onClosed.run();
@@ -196,8 +266,62 @@ final class ShareSession {
         return ready;
     }
 
-    int partitionCount() {
-        return partitions.size();
+    /** Returns whether the session has only this many partitions, and none is packed. */
+    boolean hasOnly(int count) {
+        return partitions.size() == count && packed.isEmpty();
+    }
+
+    boolean hasDue() {
+        return packed.hasDue();
+    }
+
+    /** Makes some due partitions ready, and returns whether there were any. If they exceed the session's memory, the next fetch fails. */
+    boolean unpack(int maxPartitions) {
+        if (!packed.hasDue() || recharge().isFailure()) {
+            return false;
+        }
+        ClusterImage image = services.image().get();
+        for (int i = 0; i < maxPartitions && packed.hasDue(); i++) {
+            addReady(image, packed.takeDue(group));
+        }
+        return true;
+    }
+
+    /** Called before each visit to authorized partitions. */
+    void onVisit(Principal user, List<SessionPartition> turn) {
+        unregistered = false;
+        Uuid previous = null;
+        for (SessionPartition partition : turn) {
+            Uuid topicId = partition.queue().topicId();
+            if (!partition.visited && !topicId.equals(previous)) {
+                previous = topicId;
+                if (!unsubscribed.contains(topicId) && !subscribe(user, topicId)) {
+                    unsubscribed.add(topicId);
+                }
+            }
+            partition.visited = true;
+        }
+    }
+
+    /** Returns whether no further attempt is necessary. */
+    private boolean subscribe(Principal user, Uuid topicId) {
+        return services.image()
+                .get()
+                .topic(topicId)
+                .map(topic -> services.subscriber().ensure(user, group, topic.name()))
+                .orElse(true);
+    }
+
+    /** Packs a partition that its shard has reported as idle, unless it was woken in the meantime. */
+    void onIdle(SessionPartition partition) {
+        idleShards.add(partition.shardId);
+        if (partition.ready || unregistered) {
+            ready.addLast(partition);
+        } else {
+            partition.forgotten = true;
+            partitions.remove(partition.queue());
+            packed.addIdle(partition.queue());
+        }
     }
 
     long lastDeliveryNs() {
@@ -212,6 +336,9 @@ final class ShareSession {
         }
         if (temporary || request.closes()) {
             close();
+        } else if (!unsubscribed.isEmpty() && System.nanoTime() - subscribeAtNs >= 0) {
+            subscribeAtNs = System.nanoTime() + SUBSCRIBE_INTERVAL_NS;
+            unsubscribed.removeIf(topicId -> subscribe(request.context().principal(), topicId));
         }
         if (!pending.isEmpty()) {
             serial.execute(this::servePending);

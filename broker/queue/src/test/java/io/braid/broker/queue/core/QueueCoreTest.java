@@ -256,7 +256,7 @@ class QueueCoreTest {
 
     @Test
     void theQueuesOfANodeLeaveMemoryForOtherGroups() {
-        queue.nodeBytes.set(queue.memory.budgetBytes() / 100 * QueueCore.NODE_PERCENT);
+        queue.budget.charge(QueueBudget.Owner.UNKNOWN, queue.memory.budgetBytes() / 100 * QueueCore.NODE_PERCENT);
 
         assertThat(a.tryFetch(1).error()).isEqualTo(Errors.POLICY_VIOLATION);
     }

@@ -20,6 +20,7 @@ import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStatus;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
@@ -37,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -69,6 +69,11 @@ final class QueueFixture implements QueueIo {
 
         Worker(String name) {
             this.name = name;
+        }
+
+        @Override
+        public TopicWaiter topicWaiter() {
+            throw new AssertionError("the topic is not wide");
         }
 
         @Override
@@ -121,8 +126,8 @@ final class QueueFixture implements QueueIo {
     final List<Job> log = new ArrayList<>();
     final List<QueueRecord> stateLog = new ArrayList<>();
     final List<Long> deadLetters = new ArrayList<>();
-    final ArrayDeque<Runnable> io = new ArrayDeque<>();
-    final AtomicLong nodeBytes = new AtomicLong();
+    final ArrayDeque<Runnable> io;
+    final QueueBudget budget;
     final Suspensions suspensions = new Suspensions();
     ClusterImage image = IMAGE;
     int shardId;
@@ -149,8 +154,14 @@ final class QueueFixture implements QueueIo {
     private boolean armed;
 
     QueueFixture(boolean view, long budgetBytes) {
+        this(view, budgetBytes, new ArrayDeque<>());
+    }
+
+    QueueFixture(boolean view, long budgetBytes, ArrayDeque<Runnable> io) {
+        this.io = io;
         id = new QueueId("workers", (view ? VIEW : TOPIC).id(), 0);
         this.budgetBytes = budgetBytes;
+        budget = new QueueBudget(budgetBytes);
         failOver();
     }
 
@@ -178,6 +189,11 @@ final class QueueFixture implements QueueIo {
         }
     }
 
+    QueueIo open(Runnable listener) {
+        onNewRecords = listener;
+        return this;
+    }
+
     void failOver() {
         if (core != null) {
             core.onUnload(Errors.NOT_COORDINATOR);
@@ -199,13 +215,13 @@ final class QueueFixture implements QueueIo {
                                 true,
                                 backoff,
                                 new QueueSettings.DeadLetters(deadLetterTopic ? DEAD.name() : "", false)),
-                        (queue, listener) -> {
-                            onNewRecords = listener;
-                            return this;
+                        (queue, listener) -> open(listener),
+                        (topicId, timestampMs, listener) -> {
+                            throw new AssertionError("the topic is not wide");
                         },
                         task -> io.add(() -> run(c -> task.run())),
                         (kind, records) -> lost += kind == QueueEvents.Kind.LOST ? records : 0,
-                        nodeBytes),
+                        budget),
                 memory.open());
         stateLog.forEach(core::apply);
         core.onLoaded(image, nowMs);

@@ -6,6 +6,7 @@ import static io.braid.broker.share.Acknowledgement.Type.RELEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.queue.core.QueueFixture.Worker;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
@@ -76,7 +77,7 @@ class QueueMovesTest {
         queue.replace(0, new byte[0]);
         assertThat(queue.stateLog).hasSize(written + 1);
         queue.failOver();
-        assertThat(queue.nodeBytes).hasValue(0);
+        assertThat(queue.memory.usedBytes()).isZero();
     }
 
     @Test
@@ -84,7 +85,7 @@ class QueueMovesTest {
         byte[] state = queue.suspend();
         assertThatThrownBy(() -> CarriedQueues.decode(Arrays.copyOf(state, state.length - 1), queue.id.topicId(), 0))
                 .hasMessageContaining("truncated");
-        queue.nodeBytes.addAndGet(1 << 28);
+        queue.budget.charge(QueueBudget.Owner.UNKNOWN, 1 << 28);
         assertThat(queue.arrive(state).error()).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(queue.stateLog).isEmpty();
     }

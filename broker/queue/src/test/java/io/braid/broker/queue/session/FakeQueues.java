@@ -3,8 +3,11 @@ package io.braid.broker.queue.session;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueDelivery.Availability;
+import io.braid.broker.share.QueueDelivery.Delivery;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
+import io.braid.broker.share.TopicWaiter;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ final class FakeQueues implements QueueDelivery {
     final List<Integer> visited = new ArrayList<>();
     final List<Acknowledgement> acknowledged = new ArrayList<>();
     final List<Integer> released = new ArrayList<>();
+    final Map<Integer, TopicWaiter> topicWaiters = new HashMap<>();
     Availability whenEmpty = Availability.EMPTY;
     Errors error = Errors.NONE;
 
@@ -44,7 +48,12 @@ final class FakeQueues implements QueueDelivery {
                 deliveries.add(new Delivery(
                         Errors.NONE, "", records, List.of(new AcquiredRange(0, count - 1, 1)), Availability.READY));
             } else {
-                waiting.put(partition, waiter);
+                if (left > 0 && whenEmpty == Availability.IDLE) {
+                    waiting.remove(partition);
+                    topicWaiters.put(shardId, waiter.topicWaiter());
+                } else {
+                    waiting.put(partition, waiter);
+                }
                 deliveries.add(new Delivery(
                         error, "", FetchedRecords.EMPTY, List.of(), left == 0 ? Availability.READY : whenEmpty));
             }
@@ -70,6 +79,11 @@ final class FakeQueues implements QueueDelivery {
             }
         }
         return commit;
+    }
+
+    @Override
+    public void leaveTopics(int shardId, String group, TopicWaiter waiter) {
+        topicWaiters.remove(shardId);
     }
 
     /** Adds records, and returns whether a fetch was waiting for them. */

@@ -9,6 +9,7 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.QueueDelivery;
+import io.braid.broker.share.QueueDelivery.Availability;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -68,6 +69,7 @@ class ShareFetchHandlerTest {
     private final ShareFetchHandler handler = new ShareFetchHandler(
             new ShareServices(
                     queues,
+                    (user, group, topic) -> true,
                     () -> image,
                     group -> 30_000,
                     Authorizer.ALLOW_ALL,
@@ -85,6 +87,7 @@ class ShareFetchHandlerTest {
         connection.markClosed();
         assertThat(List.of(heap.used(), slots.used(), unsent.heldBytes())).containsOnly(0L);
         assertThat(queues.waiting).isEmpty();
+        assertThat(queues.topicWaiters).isEmpty();
         assertThat(handler.sessions()).isZero();
     }
 
@@ -98,6 +101,38 @@ class ShareFetchHandlerTest {
         assertThat(response).isDone();
         assertThat(delivered(response)).isEqualTo(Map.of(150, 3L));
         assertThat(queues.visited).containsExactly(150);
+    }
+
+    @Test
+    void idlePartitionsNeedOneBitAndAreVisitedOnlyWhenWoken() {
+        queues.whenEmpty = Availability.IDLE;
+        var response = send(open(200).setMaxWaitMs(LONG_WAIT_MS));
+        queues.visited.clear();
+        queues.available.put(150, 3);
+
+        queues.topicWaiters.get(0).wake(TOPIC, 150);
+
+        assertThat(delivered(response)).containsOnlyKeys(150);
+        assertThat(queues.visited).containsExactly(150);
+        assertThat(heap.used()).isLessThan(3000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void wakeOfAPartitionThatIsBecomingIdleIsNotLost(boolean all) {
+        queues.whenEmpty = Availability.IDLE;
+        queues.commit = new CompletableFuture<>();
+        var response = send(open(1).setMaxWaitMs(LONG_WAIT_MS));
+        queues.available.put(0, 1);
+
+        if (all) {
+            queues.topicWaiters.get(0).wakeAll(TOPIC);
+        } else {
+            queues.topicWaiters.get(0).wake(TOPIC, 0);
+        }
+        queues.commit.complete(null);
+
+        assertThat(delivered(response)).containsOnlyKeys(0);
     }
 
     @Test

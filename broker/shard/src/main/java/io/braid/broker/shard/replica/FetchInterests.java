@@ -124,6 +124,9 @@ public final class FetchInterests {
         }
         OfTopic topic = byTopic.get(topicId);
         if (topic != null) {
+            for (FetchInterest interest : topic.get(FetchInterest.ALL_PARTITIONS)) {
+                interest.onPartitionData(partition, bytes);
+            }
             for (FetchInterest interest : topic.get(partition)) {
                 interest.onData(bytes);
             }
