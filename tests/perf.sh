@@ -126,6 +126,8 @@ check "views" 'x["what"] in ("latency", "ratio") or x["records"] == 4000 and x["
   views --topics 2000 --records 2 --reps 1 --rate 100 --seconds 2 --heap 256m
 check "queue" 'x["good"] and x["recordsPerS"] > 0 and x["p99Ms"] > 0 and (x["ordering"] == "none" or x["throughputOfUnordered"] > 0)' \
   queue --workers 2 --rate 100 --seconds 1 --warm-up 0 --heap 256m
+check "queue-partitions" 'x["good"] and x["stateBytes"] > 0' \
+  queue-partitions --partitions 50000 --active 200 --seconds 1 --heap 256m
 check "queue-delays" 'x["good"] and x["lateLatencies"] > 0 and x["pending"] > 0 and x["heapAfterGcBytes"] > 0' \
   queue-delays --records 20000 --lead 10 --spread 100 --seconds 2 --heap 256m
 check "queue-tenants" 'x["good"] and x["p99Ratio"] > 0 and 0 < x["backlogLeft"] < x["backlog"]' \

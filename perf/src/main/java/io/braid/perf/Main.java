@@ -26,6 +26,7 @@ import io.braid.perf.profile.AccountCommand;
 import io.braid.perf.profile.ProfileCommand;
 import io.braid.perf.queue.QueueCommand;
 import io.braid.perf.queue.QueueDelaysCommand;
+import io.braid.perf.queue.QueuePartitionsCommand;
 import io.braid.perf.queue.QueueTenantsCommand;
 import io.braid.perf.replay.ReplayCommand;
 import io.braid.perf.report.ReportCommand;
@@ -80,6 +81,7 @@ import picocli.CommandLine.Command;
             ViewsCommand.class,
             QueueCommand.class,
             QueueDelaysCommand.class,
+            QueuePartitionsCommand.class,
             QueueTenantsCommand.class
         })
 public final class Main {

@@ -10,6 +10,7 @@ import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.Ports;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.io.IOException;

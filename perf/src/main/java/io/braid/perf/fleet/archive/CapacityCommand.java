@@ -4,6 +4,7 @@ import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.wire.RecordPattern;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

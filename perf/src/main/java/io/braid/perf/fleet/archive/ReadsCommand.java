@@ -6,6 +6,7 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.measure.TimerDelays;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.braid.perf.fleet.archive;
+package io.braid.perf.nodes;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -6,43 +6,43 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /** One scrape of a node's metrics, in the Prometheus text format. */
-record NodeMetrics(String text) {
+public record NodeMetrics(String text) {
     /** The time after which the archive's gauges reflect a write. */
-    static final long MAX_AGE_MS = 2_200;
+    public static final long MAX_AGE_MS = 2_200;
 
-    static NodeMetrics scrape(String adminAddress) throws IOException {
+    public static NodeMetrics scrape(String adminAddress) throws IOException {
         try (InputStream in =
                 URI.create("http://" + adminAddress + "/metrics").toURL().openStream()) {
             return new NodeMetrics(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 
-    long puts() {
+    public long puts() {
         return value("braid_archive_requests_total{operation=\"put\"}");
     }
 
-    long gets() {
+    public long gets() {
         return value("braid_archive_requests_total{operation=\"get\"}");
     }
 
-    long downloadedBytes() {
+    public long downloadedBytes() {
         return value("braid_archive_request_bytes_total{operation=\"get\"}");
     }
 
-    long pendingBytes() {
+    public long pendingBytes() {
         return value("braid_archive_pending_bytes");
     }
 
-    long storedBytes() {
+    public long storedBytes() {
         return value("braid_archive_stored_bytes");
     }
 
-    long underReplicatedShards() {
+    public long underReplicatedShards() {
         return value("braid_cluster_shards_underreplicated");
     }
 
     /** Throws if the series is missing, because a zero would look like a good result. */
-    private long value(String series) {
+    public long value(String series) {
         return text.lines()
                 .map(line -> line.replace(",}", "}")) // The format allows a comma after the last label.
                 .filter(line -> line.startsWith(series + " "))

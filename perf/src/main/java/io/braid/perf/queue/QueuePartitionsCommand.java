@@ -1,0 +1,111 @@
+package io.braid.perf.queue;
+
+import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.ShareConsumer;
+import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeMetrics;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf queue-partitions}: measures the memory of a queue whose partitions are mostly idle. */
+@Command(
+        name = "queue-partitions",
+        description =
+                "Compare the memory of a queue on a wide topic with that of a queue on only its active partitions. Starts a node for each, and uses Braid's share consumer.")
+public final class QueuePartitionsCommand extends QueueBenchmark {
+    private static final String QUEUE = "wide";
+    private static final int MAX_RATIO = 2;
+    private static final long TIMEOUT_MS = 120_000;
+    private static final long POLL_MS = 20;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            description = "Partitions of the wide topic (default: ${DEFAULT-VALUE}).")
+    private int partitions;
+
+    @Option(
+            names = "--active",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Partitions that receive one record per second (default: ${DEFAULT-VALUE}).")
+    private int active;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "Duration of the load (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    private double baselineBytes;
+
+    @Override
+    public Integer call() throws Exception {
+        requirePositive(partitions, active, seconds);
+        require(active <= partitions, "--active must not exceed --partitions");
+        for (int count : List.of(active, partitions)) {
+            onBraid((node, admin, writer) -> measure(node, admin, writer, count));
+        }
+        return exitStatus();
+    }
+
+    private void measure(LocalCluster node, Admin admin, JobWriter writer, int count) throws Exception {
+        createQueue(admin, new NewTopic(QUEUE, count, (short) 1), Map.of());
+        int[] targets =
+                new SplittableRandom(1).ints(0, count).distinct().limit(active).toArray();
+        JobLedger ledger = new JobLedger(1);
+        ResultLine line =
+                line("braid", 1).put("client", "braid").put("partitions", count).put("active", active);
+        try (var worker = ShareConsumer.builder(node.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
+                .group(QUEUE)
+                .build()) {
+            long startNs = System.nanoTime();
+            worker.subscribe(
+                    List.of(QUEUE),
+                    delivery -> ledger.onDelivered(Job.of(delivery.record().value())));
+            runRound(writer, ledger, targets);
+            line.put("firstRoundSeconds", (System.nanoTime() - startNs) / 1e9);
+            for (int i = 0; i < seconds; i++) {
+                runRound(writer, ledger, targets);
+                TimeUnit.SECONDS.sleep(1);
+            }
+            NodeMetrics metrics = NodeMetrics.scrape(node.admin(1));
+            double stateBytes = metrics.value("braid_coordinator_state_bytes");
+            double sessionBytes = metrics.value("braid_fetch_sessions_bytes");
+            baselineBytes = count == active ? stateBytes + sessionBytes : baselineBytes;
+            double ratio = (stateBytes + sessionBytes) / baselineBytes;
+            line.put("stateBytes", (long) stateBytes)
+                    .put("sessionBytes", (long) sessionBytes)
+                    .put("ratio", ratio)
+                    .put("heapAfterGcBytes", ProcessStats.heapAfterGc(node.pid(1)));
+            report(line, ledger.putInto(line, false) && ratio <= MAX_RATIO);
+        }
+    }
+
+    /** Writes one record to each partition, and waits for their deliveries. */
+    private static void runRound(JobWriter writer, JobLedger ledger, int[] targets)
+            throws IOException, InterruptedException {
+        for (int partition : targets) {
+            writer.add(QUEUE, partition, ledger.next(0, Job.UNTIMED));
+        }
+        writer.flush();
+        for (long waitedMs = 0; ledger.pending() > 0; waitedMs += POLL_MS) {
+            if (waitedMs > TIMEOUT_MS) {
+                throw new KafkaException(ledger.pending() + " records are missing after " + TIMEOUT_MS + " ms");
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+}
