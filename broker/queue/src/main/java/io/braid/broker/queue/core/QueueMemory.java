@@ -99,6 +99,13 @@ final class QueueMemory {
         return hasSlot;
     }
 
+    /** Keeps a slot for as long as the queue has state beyond its owner's capacity. */
+    void reviewSlot(boolean empty) {
+        if (hasSlot && (empty || (ownerIsBelow(100) && !account.isNodeNearlyFull()))) {
+            releaseSlot();
+        }
+    }
+
     void releaseSlot() {
         if (hasSlot) {
             hasSlot = false;

@@ -298,9 +298,7 @@ final class ShareQueue implements QueueTable.Entry {
             core.write(takeChanges());
         }
         core.schedule(this, deadlineMs(active));
-        if (!intake.isScanning() && unfinished.ranges.size() == 0) {
-            memory.releaseSlot();
-        }
+        memory.reviewSlot(!intake.isScanning() && unfinished.isEmpty());
         if (unfinished.isEmpty()) {
             unfinished = null;
         }

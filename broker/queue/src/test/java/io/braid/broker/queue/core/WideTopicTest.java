@@ -43,6 +43,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs groups of several users on a wide topic in one shard. Each group has the name of its user, and a fixture models each partition's log. */
 class WideTopicTest {
@@ -191,12 +193,14 @@ class WideTopicTest {
         assertThat(delivered).hasSize(10_101);
     }
 
-    @Test
-    void existingQueuesShareOneGuaranteeAndArePackedAfterAnUpgrade() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void existingQueuesShareOneGuaranteeAndArePackedAfterAnUpgrade(boolean keys) {
         image = imageAt(MetadataVersion.SHARE_GROUPS);
         Session shop = new Session("shop", 1000);
         shop.drain();
-        IntStream.range(0, 1000).forEach(partition -> produce(partition, 10, nowMs + 60_000));
+        IntStream.range(0, 1000)
+                .forEach(partition -> log(partition).produce(10, i -> new Job(keys ? 1 + i : 0, 0, nowMs + 60_000)));
         assertThat(shop.drain()).isEmpty();
         assertThat(memory.usedBytes()).isLessThan(BUDGET_BYTES / 2);
 
