@@ -24,6 +24,8 @@ final class Source implements AutoCloseable {
     /** Keeps a bulk write from filling the heap with single-record batches. */
     private static final int RECORDS_PER_FLUSH = 50_000;
 
+    private static final int TOPICS_PER_STEP = 20_000;
+
     private final LoadProducer producer;
     private final Feed feed;
     private final SendFailures failures = new SendFailures();
@@ -36,8 +38,7 @@ final class Source implements AutoCloseable {
         producer = client == ClientKind.KAFKA
                 ? LoadProducer.of(
                         new KafkaProducer<>(brokers.forKafka(), new ByteArraySerializer(), new ByteArraySerializer()))
-                : LoadProducer.of(Producer.builder(brokers.bootstrap(), Serializer.bytes(), Serializer.bytes())
-                        .build());
+                : LoadProducer.of(prepared(brokers, topics));
         this.topics = topics;
         SplittableRandom random = new SplittableRandom(1);
         feed = new Feed(
@@ -46,9 +47,22 @@ final class Source implements AutoCloseable {
                 RECORD_BYTES,
                 () -> planned.hasNext() ? planned.nextInt() : random.nextInt(topics.partitions()),
                 failures);
-        if (topics.perTopic() > 1) {
+        if (client == ClientKind.KAFKA) {
             feed.fetchMetadata();
         }
+    }
+
+    /** Loads all routes first, because the first send to a topic would otherwise block for a round trip. */
+    private static Producer<byte[], byte[]> prepared(Brokers brokers, LoadTopics topics) {
+        var producer = Producer.builder(brokers.bootstrap(), Serializer.bytes(), Serializer.bytes())
+                .build();
+        for (int from = 0; from < topics.topics(); from += TOPICS_PER_STEP) {
+            producer.prepare(IntStream.range(from, Math.min(topics.topics(), from + TOPICS_PER_STEP))
+                            .mapToObj(topics::topic)
+                            .toList())
+                    .join();
+        }
+        return producer;
     }
 
     /** Writes one record to each partition. Must precede {@link #start}. */
