@@ -66,7 +66,7 @@ final class WatchedTopics {
     }
 
     boolean concernedBy(WatchHistory.Difference difference, ClusterImage image) {
-        return WatchResponses.affects(difference, names, WatchScope.of(image, topics));
+        return WatchResponses.affects(difference, names, WatchScope.of(image, topics)::contains);
     }
 
     /** Returns the encoded response. */

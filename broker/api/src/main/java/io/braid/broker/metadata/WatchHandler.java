@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -68,7 +69,7 @@ public final class WatchHandler implements ApiHandler {
         private int topics;
         // the watched topics and shards; read by any thread
         private volatile Set<String> names = Set.of();
-        private volatile WatchScope scope = WatchScope.of(ClusterImage.EMPTY, List.of());
+        private volatile IntPredicate scope = shard -> false;
 
         Watcher(ConnectionState connection) {
             this.connection = connection;
@@ -78,7 +79,8 @@ public final class WatchHandler implements ApiHandler {
             MetadataWatchRequest request = request(ctx);
             List<String> visible = responses.visible(Caller.of(ctx), request.known());
             names = new HashSet<>(visible);
-            scope = WatchScope.of(image, visible);
+            // Looking up thousands of topics would stall the event loop for each renewal, while shards rarely change.
+            scope = visible.size() > FEW_TOPICS ? shard -> true : WatchScope.of(image, visible)::contains;
             topics = request.known().size();
             waitingTopics.addAndGet(topics);
             parked = Optional.of(ctx);
@@ -187,9 +189,12 @@ public final class WatchHandler implements ApiHandler {
         if (state.difference().isEmpty()) {
             return true;
         }
+        if (request.afterVersion() == state.image().version()) {
+            return false;
+        }
         List<String> visible = responses.visible(Caller.of(ctx), request.known());
         return WatchResponses.affects(
-                state.difference().get(), new HashSet<>(visible), WatchScope.of(state.image(), visible));
+                state.difference().get(), new HashSet<>(visible), WatchScope.lazy(state.image(), visible));
     }
 
     private WatchHistory.State state(MetadataWatchRequest request) {

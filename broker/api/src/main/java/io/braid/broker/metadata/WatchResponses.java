@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -41,9 +42,9 @@ public final class WatchResponses {
     }
 
     /** Returns whether a change affects a watch on these topics, whose shards are in {@code scope}. */
-    public static boolean affects(WatchHistory.Difference difference, Set<String> topics, WatchScope scope) {
+    public static boolean affects(WatchHistory.Difference difference, Set<String> topics, IntPredicate scope) {
         return !difference.brokers().isEmpty()
-                || difference.shards().stream().anyMatch(scope::contains)
+                || difference.shards().stream().anyMatch(scope::test)
                 || intersect(difference.topics(), topics);
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 
 /**
  * The shards that hold the partitions of some topics, which a client of these topics must know. Uses one bit per shard
@@ -20,6 +21,15 @@ public final class WatchScope {
     private final Map<Integer, BitSet> pools = new TreeMap<>();
 
     private WatchScope() {}
+
+    /** Returns a test of {@link #contains} that looks the topics up at its first use. Not thread-safe. */
+    static IntPredicate lazy(ClusterImage image, Iterable<String> topics) {
+        WatchScope[] scope = {null};
+        return shard -> {
+            scope[0] = scope[0] == null ? of(image, topics) : scope[0];
+            return scope[0].contains(shard);
+        };
+    }
 
     /** Returns the scope of the topics, ignoring those that do not exist. */
     public static WatchScope of(ClusterImage image, Iterable<String> topics) {
