@@ -44,7 +44,7 @@ public final class WatchResponses {
     /** Returns whether a change affects a watch on these topics, whose shards are in {@code scope}. */
     public static boolean affects(WatchHistory.Difference difference, Set<String> topics, IntPredicate scope) {
         return !difference.brokers().isEmpty()
-                || difference.shards().stream().anyMatch(scope::test)
+                || difference.shards().stream().anyMatch(scope)
                 || intersect(difference.topics(), topics);
     }
 
