@@ -29,6 +29,7 @@ eventually() { # COMMAND ...
   done
 }
 
+export no_proxy=127.0.0.1,${no_proxy:-${NO_PROXY:-}}
 # The server reads its only user from these variables.
 export AWS_ACCESS_KEY_ID=braid AWS_SECRET_ACCESS_KEY=braid-secret AWS_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true
 s3() { # METHOD PATH

@@ -2,8 +2,13 @@ package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.store.ObjectStores;
+import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeConfigSources;
+import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.config.StoreUrl;
+import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -19,6 +24,8 @@ import picocli.CommandLine.Option;
 
 /** The options that name a store with restore points; a picocli mixin. */
 final class SourceOptions {
+    private static final String S3_PREFIX = "remote.storage.s3.";
+
     @Option(
             names = "--from",
             paramLabel = "URL",
@@ -31,6 +38,13 @@ final class SourceOptions {
             paramLabel = "ID",
             description = "Consider only this cluster's restore points, which avoids listing the entire store.")
     private String cluster = "";
+
+    @Option(
+            names = "--source-config",
+            paramLabel = "FILE",
+            description =
+                    "A properties file with the remote.storage.s3 keys for --from, which replace all of the node's.")
+    private Path sourceFile;
 
     @Option(
             names = "--config",
@@ -48,7 +62,7 @@ final class SourceOptions {
     }
 
     boolean isGiven() {
-        return url != null || file != null || !cluster.isEmpty() || !settings.isEmpty();
+        return url != null || file != null || sourceFile != null || !cluster.isEmpty() || !settings.isEmpty();
     }
 
     /**
@@ -63,11 +77,32 @@ final class SourceOptions {
         if (config == null) {
             return ExitCode.USAGE;
         }
-        try (ObjectStore store = ObjectStores.open(config.remoteStorage(), from)) {
+        try (ObjectStore store = ObjectStores.open(sourceSettings(config), from)) {
             work.run(config, new RestorePoints(store, cluster));
             return ExitCode.DONE;
         } catch (IOException e) {
             throw CliException.failed(e instanceof FileSystemException ? e.toString() : e.getMessage(), e);
+        }
+    }
+
+    /** Inherits no S3 keys if there is a source file, so that the node's credentials are not used with another server. */
+    private RemoteStorageSettings sourceSettings(NodeConfig config) {
+        if (sourceFile == null) {
+            return config.remoteStorage();
+        }
+        Map<String, String> keys = new LinkedHashMap<>(Profiles.read(sourceFile));
+        keys.keySet().removeIf(key -> !key.startsWith(S3_PREFIX) && !key.startsWith("config.providers"));
+        if (keys.keySet().stream().noneMatch(key -> key.startsWith(S3_PREFIX))) {
+            throw CliException.usage(
+                    sourceFile + " has no remote.storage.s3 keys; set at least " + RemoteStorageKeys.S3_REGION);
+        }
+        keys.put(
+                RemoteStorageKeys.REQUEST_TIMEOUT_MS.name(),
+                config.values().text(RemoteStorageKeys.REQUEST_TIMEOUT_MS));
+        try {
+            return new NodeConfigSources().settings(keys).parse().remoteStorage();
+        } catch (ConfigException e) {
+            throw CliException.usage(sourceFile + ": " + e.getMessage());
         }
     }
 

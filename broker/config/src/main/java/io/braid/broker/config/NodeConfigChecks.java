@@ -294,6 +294,17 @@ final class NodeConfigChecks {
         if (settings.s3().accessKey().isEmpty() != settings.s3().secretKey().isEmpty()) {
             reject(RemoteStorageKeys.S3_SECRET_KEY, "must be set together with " + RemoteStorageKeys.S3_ACCESS_KEY);
         }
+        if (!settings.s3().kmsKeyId().isEmpty() && !settings.s3().encryption().startsWith("aws:kms")) {
+            reject(
+                    RemoteStorageKeys.S3_KMS_KEY,
+                    "requires " + RemoteStorageKeys.S3_ENCRYPTION + "=sse-kms or dsse-kms");
+        }
+        String proxy = settings.s3().proxy();
+        if (!proxy.isEmpty()
+                && !proxy.equals(ProxyUrl.NONE)
+                && ProxyUrl.parse(proxy).isEmpty()) {
+            reject(RemoteStorageKeys.S3_PROXY, "must be " + ProxyUrl.FORMAT + " or " + ProxyUrl.NONE);
+        }
         if (settings.backupIntervalMs() == 0) {
             reject(RemoteStorageKeys.BACKUP_INTERVAL_MS, "must be -1 or at least 1");
         }

@@ -10,6 +10,7 @@ import static io.braid.broker.config.ConfigType.secret;
 
 import java.net.URI;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,7 @@ public final class RemoteStorageKeys {
             }),
             "",
             "",
-            "The address of an S3-compatible server, which receives path-style requests. Leave it empty for AWS.");
+            "The address of an S3-compatible server. Leave it empty for AWS.");
     public static final ConfigKey<String> S3_REGION = key(
             "remote.storage.s3.region",
             ConfigType.of(ConfigType.Wire.STRING, "a region name, or empty", text -> {
@@ -46,7 +47,7 @@ public final class RemoteStorageKeys {
             "",
             "",
             "The bucket's region. The default is `AWS_REGION`, then `us-east-1` for a custom endpoint, and otherwise"
-                    + " the region of the AWS profile or instance.");
+                    + " the region of the AWS profile or instance. If the server names another region, Braid uses that one.");
     public static final ConfigKey<String> S3_ACCESS_KEY = key(
             "remote.storage.s3.access.key",
             secret(),
@@ -63,6 +64,38 @@ public final class RemoteStorageKeys {
             "",
             "The checksum with which the server verifies an upload. `crc32c` needs much less CPU, but some servers"
                     + " ignore or reject it, so `auto` selects `md5` for a custom endpoint.");
+    public static final ConfigKey<String> S3_ADDRESSING = key(
+            "remote.storage.s3.addressing",
+            oneOf("auto", "path", "virtual"),
+            "auto",
+            "",
+            "Whether requests name the bucket in the path or in a virtual host name. `auto` selects `path` for a custom"
+                    + " endpoint. An IP address, or a bucket name that is not valid in a host name, always uses the path.");
+    public static final ConfigKey<String> S3_ENCRYPTION = key(
+            "remote.storage.s3.encryption",
+            oneOf("default", "sse-s3", "sse-kms", "dsse-kms"),
+            "default",
+            "",
+            "The server-side encryption that uploads request. With `default`, the bucket's setting applies.");
+    public static final ConfigKey<String> S3_KMS_KEY = key(
+            "remote.storage.s3.kms.key.id",
+            ConfigType.text(),
+            "",
+            "",
+            "The id, alias or ARN of the key for `sse-kms` and `dsse-kms`. Without it, the server chooses the key.");
+    public static final ConfigKey<String> S3_PROXY = key(
+            "remote.storage.s3.proxy",
+            secret(),
+            "",
+            "",
+            "The proxy for S3 requests, as `http://[user:password@]host:port`, or `none`. It overrides the JVM's proxy"
+                    + " properties, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.");
+    public static final ConfigKey<Optional<Path>> S3_CA_FILE = key(
+            "remote.storage.s3.ca.file",
+            optional("a path, or empty", text -> Path.of(ShellValues.path(text))),
+            "",
+            "",
+            "A PEM file of CA certificates to trust in addition to the JVM's. The default is `AWS_CA_BUNDLE`.");
     public static final ConfigKey<String> COMPRESSION = key(
             "remote.storage.compression", oneOf("zstd", "none"), "zstd", "", "The compression codec of new objects.");
     public static final ConfigKey<Integer> OBJECT_BYTES = key(
@@ -161,6 +194,11 @@ public final class RemoteStorageKeys {
                 S3_ACCESS_KEY,
                 S3_SECRET_KEY,
                 S3_CHECKSUM,
+                S3_ADDRESSING,
+                S3_ENCRYPTION,
+                S3_KMS_KEY,
+                S3_PROXY,
+                S3_CA_FILE,
                 COMPRESSION,
                 OBJECT_BYTES,
                 UPLOAD_INTERVAL_MS,

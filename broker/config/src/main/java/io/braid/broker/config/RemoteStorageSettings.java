@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -29,8 +30,20 @@ public record RemoteStorageSettings(
      * The connection to S3. An empty value selects the default of the AWS SDK.
      *
      * @param md5 whether uploads carry an MD5 instead of a CRC32C
+     * @param encryption the value of the header {@code x-amz-server-side-encryption}
+     * @param proxy a {@link ProxyUrl}, or {@link ProxyUrl#NONE}
      */
-    public record S3(Optional<URI> endpoint, String region, String accessKey, String secretKey, boolean md5) {
+    public record S3(
+            Optional<URI> endpoint,
+            String region,
+            String accessKey,
+            String secretKey,
+            boolean md5,
+            boolean pathStyle,
+            String encryption,
+            String kmsKeyId,
+            String proxy,
+            Optional<Path> caFile) {
         @Override
         public String toString() {
             return "S3[endpoint=" + endpoint + ", region=" + region + "]";
@@ -40,6 +53,8 @@ public record RemoteStorageSettings(
     /** Reads the settings from a node's values. */
     public static RemoteStorageSettings of(ConfigValues v) {
         String checksum = v.get(RemoteStorageKeys.S3_CHECKSUM);
+        String addressing = v.get(RemoteStorageKeys.S3_ADDRESSING);
+        boolean customEndpoint = v.get(RemoteStorageKeys.S3_ENDPOINT).isPresent();
         return new RemoteStorageSettings(
                 v.get(RemoteStorageKeys.URL),
                 new S3(
@@ -47,9 +62,12 @@ public record RemoteStorageSettings(
                         v.get(RemoteStorageKeys.S3_REGION),
                         v.get(RemoteStorageKeys.S3_ACCESS_KEY),
                         v.get(RemoteStorageKeys.S3_SECRET_KEY),
-                        checksum.equals("auto")
-                                ? v.get(RemoteStorageKeys.S3_ENDPOINT).isPresent()
-                                : checksum.equals("md5")),
+                        checksum.equals("auto") ? customEndpoint : checksum.equals("md5"),
+                        addressing.equals("auto") ? customEndpoint : addressing.equals("path"),
+                        encryptionHeader(v.get(RemoteStorageKeys.S3_ENCRYPTION)),
+                        v.get(RemoteStorageKeys.S3_KMS_KEY),
+                        v.get(RemoteStorageKeys.S3_PROXY),
+                        v.get(RemoteStorageKeys.S3_CA_FILE)),
                 v.get(RemoteStorageKeys.COMPRESSION).equals("zstd"),
                 v.get(RemoteStorageKeys.OBJECT_BYTES),
                 v.get(RemoteStorageKeys.UPLOAD_INTERVAL_MS),
@@ -60,6 +78,15 @@ public record RemoteStorageSettings(
                 v.get(RemoteStorageKeys.BACKUP_INTERVAL_MS),
                 v.get(RemoteStorageKeys.BACKUP_RETENTION_MS),
                 v.get(RemoteStorageKeys.REQUEST_DELAY_MS));
+    }
+
+    private static String encryptionHeader(String setting) {
+        return switch (setting) {
+            case "sse-s3" -> "AES256";
+            case "sse-kms" -> "aws:kms";
+            case "dsse-kms" -> "aws:kms:dsse";
+            default -> "";
+        };
     }
 
     public boolean enabled() {

@@ -44,6 +44,8 @@ class RemoteStorageSettingsTest {
         "remote.storage.uri=s3://bucket, did you mean remote.storage.url",
         "remote.storage.s3.endpoint=localhost:1, must be an http or https URL",
         "remote.storage.s3.secret.key=s, (hidden): must be set together",
+        "remote.storage.s3.kms.key.id=k, requires remote.storage.s3.encryption",
+        "remote.storage.s3.proxy=socks5://u:p@localhost, (hidden): must be http://",
         "backup.interval.ms=0, must be -1 or at least 1",
         "backup.retention.ms=604200000, remote.storage.erase.deadline.ms=604800000: must exceed",
         "log.remote.storage.enable=true, set remote.storage.url",

@@ -1,6 +1,5 @@
 package io.braid.broker.archive.store;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,27 +8,18 @@ import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 
 /**
  * Closes the connection of a request when the calling thread's deadline passes. The SDK's own timeouts do not cover the
  * response body, and they interrupt the thread, which closes any log file that it is reading.
  */
 final class DeadlineHttpClient implements SdkHttpClient {
-    /** Leaves room for uploads alongside 64 parallel reads. */
-    private static final int MAX_CONNECTIONS = 128;
 
     private final SdkHttpClient http;
     private final Map<Thread, Deadline> deadlines = new ConcurrentHashMap<>();
 
-    DeadlineHttpClient(Duration timeout) {
-        // A silent connection fails early enough for a retry.
-        http = Apache5HttpClient.builder()
-                .maxConnections(MAX_CONNECTIONS)
-                .connectionAcquisitionTimeout(timeout)
-                .connectionTimeout(timeout.dividedBy(4))
-                .socketTimeout(timeout.dividedBy(2))
-                .build();
+    DeadlineHttpClient(SdkHttpClient http) {
+        this.http = http;
     }
 
     /** Limits the total time of this thread's requests until the result is closed. */

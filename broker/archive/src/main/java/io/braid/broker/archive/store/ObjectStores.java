@@ -34,7 +34,7 @@ public final class ObjectStores {
                     bucket + " requires the AWS SDK, which an embedded node does not include; use a file: URL, or add"
                             + " software.amazon.awssdk:s3 and apache5-client to the node's class path");
         }
-        return new S3Store(bucket, settings.s3(), settings.requestTimeoutMs());
+        return new S3Store(bucket, settings.s3(), settings.requestTimeoutMs(), System.getenv());
     }
 
     private static ObjectStore delayed(ObjectStore store, int delayMs) {

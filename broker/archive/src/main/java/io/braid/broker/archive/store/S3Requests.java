@@ -7,7 +7,9 @@ import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreException.Kind;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -26,10 +28,14 @@ import software.amazon.awssdk.services.s3.S3Client;
 /**
  * Sends requests with a deadline and retries, both of which also cover the response body. The first request creates
  * the SDK's client, which takes about a second. Thread-safe.
+ *
+ * <p>Transient failures are retried until the timeout. After a request has failed in that way, requests get only three
+ * attempts until the store responds again, so that a long outage does not occupy every thread.
  */
 final class S3Requests implements AutoCloseable {
     private static final int ATTEMPTS = 3;
     private static final int BACKOFF_MS = 100;
+    private static final int MAX_BACKOFF_MS = 3000;
     private static final int MIN_BYTES_PER_SECOND = 1 << 20;
 
     /** One attempt. A {@link StoreException} that it throws is final. */
@@ -37,18 +43,22 @@ final class S3Requests implements AutoCloseable {
         T run(S3Client s3) throws IOException;
     }
 
-    private record Clients(S3Client s3, DeadlineHttpClient http, AwsCredentialsProvider credentials) {}
+    private record Clients(S3Client s3, Region region, DeadlineHttpClient http, AwsCredentialsProvider credentials) {}
 
     private final StoreUrl.Bucket bucket;
     private final RemoteStorageSettings.S3 settings;
     private final int timeoutMs;
+    private final Map<String, String> environment;
+    private volatile boolean outage;
     private Clients clients;
     private boolean closed;
 
-    S3Requests(StoreUrl.Bucket bucket, RemoteStorageSettings.S3 settings, int timeoutMs) {
+    S3Requests(
+            StoreUrl.Bucket bucket, RemoteStorageSettings.S3 settings, int timeoutMs, Map<String, String> environment) {
         this.bucket = bucket;
         this.settings = settings;
         this.timeoutMs = timeoutMs;
+        this.environment = environment;
     }
 
     /** Sends a request that transfers up to {@code bytes}. {@code action} and {@code key} describe it in errors. */
@@ -57,25 +67,60 @@ final class S3Requests implements AutoCloseable {
         requireCredentials(open.credentials());
         long limitMs = timeoutMs + bytes * 1000 / MIN_BYTES_PER_SECOND;
         try (DeadlineHttpClient.Deadline deadline = open.http().start(limitMs)) {
-            for (int number = 1; ; number++) {
-                try {
-                    return attempt.run(open.s3());
-                } catch (StoreException e) {
-                    throw e;
-                } catch (IOException | RuntimeException e) {
-                    StoreException failure = new S3Errors(bucket, action, key).translate(e);
-                    if (failure.kind() != Kind.UNAVAILABLE || number == ATTEMPTS) {
-                        throw failure;
-                    }
-                    if (deadline.await(ThreadLocalRandom.current().nextLong(BACKOFF_MS << number))) {
-                        throw new StoreException(
-                                Kind.UNAVAILABLE, failure.getMessage() + " (the time limit is " + limitMs + " ms)", e);
-                    }
-                }
-            }
+            return retry(attempt, new S3Errors(bucket, action, key), deadline, limitMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.UNAVAILABLE, "a request to " + bucket + " was interrupted", e);
+        }
+    }
+
+    private <T> T retry(Attempt<T> attempt, S3Errors errors, DeadlineHttpClient.Deadline deadline, long limitMs)
+            throws StoreException, InterruptedException {
+        long retryUntilNs = System.nanoTime() + (outage ? 0 : TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+        int otherFailures = 0;
+        int backoffMs = BACKOFF_MS;
+        StoreException failure = null;
+        for (int number = 1; ; number++) {
+            Clients open = clients();
+            try {
+                T result = attempt.run(open.s3());
+                outage = false;
+                return result;
+            } catch (StoreException e) {
+                throw e;
+            } catch (IOException | RuntimeException e) {
+                boolean isTransient = S3Errors.isTransient(e);
+                boolean exhausted = isTransient
+                        ? number >= ATTEMPTS && System.nanoTime() - retryUntilNs >= 0
+                        : ++otherFailures >= ATTEMPTS;
+                Region expected = S3Errors.expectedRegion(e).orElse(open.region());
+                if (!exhausted && !expected.equals(open.region())) {
+                    switchTo(expected);
+                    continue;
+                }
+                // An attempt that the deadline aborted would hide the server's reason.
+                if (failure == null || !deadline.await(0)) {
+                    failure = errors.translate(e);
+                }
+                if (failure.kind() != Kind.UNAVAILABLE || exhausted) {
+                    outage = isTransient && exhausted;
+                    throw failure;
+                }
+                backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs);
+                if (deadline.await(ThreadLocalRandom.current().nextLong(backoffMs / 4, backoffMs))) {
+                    outage = isTransient;
+                    throw new StoreException(
+                            Kind.UNAVAILABLE, failure.getMessage() + " (the time limit is " + limitMs + " ms)", e);
+                }
+            }
+        }
+    }
+
+    /** Leaves the previous client open, because the new one shares its connections and credentials. */
+    private synchronized void switchTo(Region region) throws StoreException {
+        Clients open = clients();
+        if (!open.region().equals(region)) {
+            clients = create(open.http(), region, open.credentials());
         }
     }
 
@@ -96,14 +141,15 @@ final class S3Requests implements AutoCloseable {
             throw new StoreException(Kind.UNAVAILABLE, "the client of " + bucket + " is closed");
         }
         if (clients == null) {
-            DeadlineHttpClient http = new DeadlineHttpClient(Duration.ofMillis(timeoutMs));
+            DeadlineHttpClient http = null;
             try {
-                clients = create(http);
+                http = new DeadlineHttpClient(new S3Connections(settings, Duration.ofMillis(timeoutMs), environment));
+                clients = create(http, region(), credentials());
             } catch (RuntimeException e) {
                 throw new StoreException(
                         Kind.MISCONFIGURED, "cannot create a client for " + bucket + ": " + e.getMessage(), e);
             } finally {
-                if (clients == null) {
+                if (clients == null && http != null) {
                     http.close();
                 }
             }
@@ -111,17 +157,20 @@ final class S3Requests implements AutoCloseable {
         return clients;
     }
 
-    private Clients create(DeadlineHttpClient http) throws StoreException {
-        AwsCredentialsProvider credentials = settings.accessKey().isEmpty()
+    private AwsCredentialsProvider credentials() {
+        return settings.accessKey().isEmpty()
                 ? DefaultCredentialsProvider.builder().build()
                 : StaticCredentialsProvider.create(
                         AwsBasicCredentials.create(settings.accessKey(), settings.secretKey()));
+    }
+
+    private Clients create(DeadlineHttpClient http, Region region, AwsCredentialsProvider credentials) {
         S3Client s3 = S3Client.builder()
                 .httpClient(http)
-                .region(region())
+                .region(region)
                 .credentialsProvider(credentials)
                 .endpointOverride(settings.endpoint().orElse(null))
-                .forcePathStyle(settings.endpoint().isPresent())
+                .forcePathStyle(settings.pathStyle())
                 .defaultsMode(DefaultsMode.STANDARD)
                 .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()))
                 .putAuthScheme(new UnsignedUploads())
@@ -135,7 +184,7 @@ final class S3Requests implements AutoCloseable {
                     }
                 })
                 .build();
-        return new Clients(s3, http, credentials);
+        return new Clients(s3, region, http, credentials);
     }
 
     private Region region() throws StoreException {

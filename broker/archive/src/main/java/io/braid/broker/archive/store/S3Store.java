@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -38,16 +40,22 @@ final class S3Store implements ObjectStore {
     private final RemoteStorageSettings.S3 settings;
     private final S3Requests requests;
 
-    S3Store(StoreUrl.Bucket bucket, RemoteStorageSettings.S3 settings, int timeoutMs) {
+    S3Store(StoreUrl.Bucket bucket, RemoteStorageSettings.S3 settings, int timeoutMs, Map<String, String> environment) {
         this.bucket = bucket;
         this.settings = settings;
-        this.requests = new S3Requests(bucket, settings, timeoutMs);
+        this.requests = new S3Requests(bucket, settings, timeoutMs, environment);
     }
 
     @Override
     public void put(String key, Content content) throws StoreException {
         PutObjectRequest.Builder request =
                 PutObjectRequest.builder().bucket(bucket.name()).key(path(key));
+        if (!settings.encryption().isEmpty()) {
+            request.serverSideEncryption(settings.encryption());
+        }
+        if (!settings.kmsKeyId().isEmpty()) {
+            request.ssekmsKeyId(settings.kmsKeyId());
+        }
         try (S3Upload upload = new S3Upload(content)) {
             if (settings.md5()) {
                 request.contentMD5(upload.md5());
@@ -57,12 +65,25 @@ final class S3Store implements ObjectStore {
             requests.send("write", key, content.size(), s3 -> {
                 requireBucket(s3);
                 RequestBody body = RequestBody.fromContentProvider(upload, content.size(), "application/octet-stream");
-                return requireS3Field(s3.putObject(request.build(), body).eTag());
+                PutObjectResponse response = s3.putObject(request.build(), body);
+                requireS3Field(response.eTag());
+                requireEncryption(response);
+                return response;
             });
         } catch (StoreException e) {
             throw e;
         } catch (IOException e) {
             throw new StoreException(Kind.UNAVAILABLE, "cannot read the content of " + key + ": " + e, e);
+        }
+    }
+
+    private void requireEncryption(PutObjectResponse response) throws StoreException {
+        if (!settings.encryption().isEmpty()
+                && !settings.encryption().equals(response.serverSideEncryptionAsString())) {
+            throw new StoreException(
+                    Kind.MISCONFIGURED,
+                    bucket + " stored an object without confirming its encryption; enable " + settings.encryption()
+                            + " on the server, or remove " + RemoteStorageKeys.S3_ENCRYPTION);
         }
     }
 
@@ -216,7 +237,8 @@ final class S3Store implements ObjectStore {
                 response.deleted().forEach(deleted -> remaining.remove(deleted.key()));
                 return List.copyOf(remaining);
             } catch (S3Exception e) {
-                if (UNSUPPORTED.contains(e.statusCode())) {
+                if (UNSUPPORTED.contains(e.statusCode())
+                        && S3Errors.expectedRegion(e).isEmpty()) {
                     return paths;
                 }
                 throw e;

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +89,10 @@ class S3FaultsTest {
         return reply(status, "<Error><Code>" + code + "</Code></Error>");
     }
 
+    private static Responder error(int status, String code, String message, String... header) {
+        return reply(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>", header);
+    }
+
     private static void breakOff(HttpExchange exchange) throws IOException {
         exchange.getResponseHeaders().add("Content-Range", "bytes 2-4/9");
         exchange.sendResponseHeaders(206, 3);
@@ -107,6 +112,103 @@ class S3FaultsTest {
         serve(error(503, "SlowDown"), S3FaultsTest::breakOff, reply(206, "abc", "Content-Range", "bytes 2-4/9"));
 
         assertThat(readRange()).isEqualTo("abc");
+    }
+
+    @Test
+    void transientFailuresAreRetriedBeyondThreeAttempts() throws Exception {
+        serve(
+                error(503, "SlowDown"),
+                error(429, ""),
+                error(400, "KMS.ThrottlingException"),
+                HttpExchange::close,
+                reply(200, "abc"));
+
+        assertThat(store.get("a", 3)).hasSize(3);
+    }
+
+    @Test
+    void requestsFailEarlyDuringAnOutageAndWaitAgainAfterIt() throws Exception {
+        AtomicInteger rejections = new AtomicInteger(Integer.MAX_VALUE);
+        serve(
+                Map.of("remote.storage.request.timeout.ms", "6000"),
+                exchange -> (rejections.getAndDecrement() > 0 ? error(503, "SlowDown") : reply(200, "abc"))
+                        .respond(exchange));
+        int maxBytes = 40 << 20; // Extends the deadline, but not the period of retries.
+        assertThat(failure(Kind.UNAVAILABLE, () -> store.get("a", maxBytes))).contains("HTTP 503 SlowDown");
+
+        rejections.set(3);
+        failure(Kind.UNAVAILABLE, () -> store.get("a", maxBytes));
+        assertThat(store.get("a", maxBytes)).hasSize(3);
+
+        rejections.set(3);
+        assertThat(store.get("a", maxBytes)).hasSize(3);
+    }
+
+    @Test
+    void denialHasTheServersReasonAndIsTheSameForAllObjects() throws Exception {
+        serve(exchange -> error(403, "AccessDenied", "No kms:Decrypt\non " + exchange.getRequestURI())
+                .respond(exchange));
+
+        assertThat(failure(Kind.MISCONFIGURED, () -> store.get("a", 1)))
+                .contains("No kms:Decrypt on /bucket/p/*")
+                .isEqualTo(failure(Kind.MISCONFIGURED, () -> store.get("b", 1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "301, PermanentRedirect, moved, x-amz-bucket-region",
+        "400, AuthorizationHeaderMalformed, the region is wrong; expecting 'eu-west-1', unrelated"
+    })
+    void regionThatTheServerNamesIsAdopted(int status, String code, String message, String header) throws Exception {
+        serve(exchange -> (exchange.getRequestHeaders()
+                                .getFirst("Authorization")
+                                .contains("/eu-west-1/")
+                        ? reply(200, "", "ETag", "x")
+                        : error(status, code, message, header, "eu-west-1"))
+                .respond(exchange));
+
+        store.put("a", SMALL);
+        requests.clear();
+        store.get("a", 3);
+
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void endlessRedirectsFail() throws Exception {
+        serve(exchange -> reply(301, "", "x-amz-bucket-region", "region-" + requests.size())
+                .respond(exchange));
+
+        assertThat(failure(Kind.MISCONFIGURED, this::readRange)).contains("another region");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"default,,", "sse-s3, AES256,", "sse-kms, aws:kms, alias/braid", "dsse-kms, aws:kms:dsse,"})
+    void uploadRequestsEncryption(String setting, String algorithm, String keyId) throws Exception {
+        String header = "x-amz-server-side-encryption";
+        serve(
+                Map.of(
+                        "remote.storage.s3.encryption",
+                        setting,
+                        "remote.storage.s3.kms.key.id",
+                        keyId == null ? "" : keyId),
+                exchange -> {
+                    exchange.getResponseHeaders().add(header, algorithm == null ? "AES256" : algorithm);
+                    reply(200, "", "ETag", "x").respond(exchange);
+                });
+
+        store.put("a", SMALL);
+
+        var headers = requests.get(1).getRequestHeaders();
+        assertThat(headers.getFirst(header)).isEqualTo(algorithm);
+        assertThat(headers.getFirst(header + "-aws-kms-key-id")).isEqualTo(keyId);
+    }
+
+    @Test
+    void ignoredEncryptionFailsTheUpload() throws Exception {
+        serve(Map.of("remote.storage.s3.encryption", "sse-s3"), reply(200, "", "ETag", "x"));
+
+        assertThat(failure(Kind.MISCONFIGURED, () -> store.put("a", SMALL))).contains("remote.storage.s3.encryption");
     }
 
     @Test
@@ -132,7 +234,7 @@ class S3FaultsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "503, SlowDown, UNAVAILABLE, HTTP 503 SlowDown",
+        "400, KMS.DisabledException, MISCONFIGURED, cannot use its encryption key",
         "404, NoSuchKey, MISSING, object a does not exist in s3://bucket/p",
         "404, '', UNAVAILABLE, HTTP 404",
         "403, AccessDenied, MISCONFIGURED, permission to read",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.log.store.ObjectKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.ObjectStore.Content;
@@ -177,6 +178,13 @@ abstract class StoreContract {
 
     /** Opens an S3 store with static keys and a region, so that the SDK contacts nothing but the endpoint. */
     static ObjectStore openS3(String endpoint, String url, Map<String, String> overrides) throws Exception {
+        Map<String, String> direct = new HashMap<>(overrides);
+        direct.putIfAbsent("remote.storage.s3.proxy", "none");
+        return ObjectStores.open(s3Settings(endpoint, url, direct));
+    }
+
+    static RemoteStorageSettings s3Settings(String endpoint, String url, Map<String, String> overrides)
+            throws Exception {
         System.setProperty("aws.disableEc2Metadata", "true");
         Map<String, String> settings = new HashMap<>(Map.of(
                 "remote.storage.url", url,
@@ -185,7 +193,7 @@ abstract class StoreContract {
                 "remote.storage.s3.access.key", "braid",
                 "remote.storage.s3.secret.key", "braid-secret"));
         settings.putAll(overrides);
-        return ObjectStores.open(NodeConfig.parse(settings).remoteStorage());
+        return NodeConfig.parse(settings).remoteStorage();
     }
 
     interface Opener {
