@@ -75,6 +75,7 @@ final class HttpInterface {
                 threads(),
                 names(config),
                 login(config, handlers),
+                handlers.auditedAuthorizer(),
                 memoryBytes(config),
                 handlers.clients().messages());
     }

@@ -73,6 +73,14 @@ class SecureCommandTest {
             assertThat(web.asStranger("/metrics")).isEqualTo(401);
             assertThat(web.as("metrics", password + "x", "/metrics")).isEqualTo(401);
             assertThat(web.as("metrics", password, "/metrics")).isEqualTo(200);
+            assertThat(web.asAdministrator("/metrics")).isEqualTo(200);
+            Path file = made().resolve("tenant.properties");
+            assertThat(run(node, "users", "set", "tenant", "--generate", file.toString())
+                            .code())
+                    .isZero();
+            String tenant = Files.readString(file).replaceAll("(?s).*password=\"(.*?)\".*", "$1");
+            assertThat(web.as("tenant", tenant, "/v1/topics")).isEqualTo(200);
+            assertThat(web.as("tenant", tenant, "/metrics")).isEqualTo(401);
             assertThat(web.as("metrics", password, "/v1/topics")).isEqualTo(401);
         }
     }

@@ -203,13 +203,34 @@ public final class AdminServer implements AutoCloseable {
         }
         try {
             if (request.path().equals("/metrics")) {
-                login.rejection(request).ifPresentOrElse(exchange::respond, () -> awaitScrape(exchange));
+                login.rejection(request)
+                        .ifPresentOrElse(
+                                denied -> scrapeForAdministrator(exchange, denied), () -> awaitScrape(exchange));
             } else {
                 threads.execute(() -> respond(List.of(exchange), () -> responseFor(request)));
             }
         } catch (RejectedExecutionException e) {
-            exchange.respond(Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many concurrent requests"));
+            exchange.respond(busy());
         }
+    }
+
+    private static Response busy() {
+        return Response.of(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many concurrent requests");
+    }
+
+    private void scrapeForAdministrator(Exchange exchange, Response otherwise) {
+        var unused = api.isFromAdministrator(exchange.request())
+                .thenAccept(allowed -> {
+                    if (allowed) {
+                        awaitScrape(exchange);
+                    } else {
+                        exchange.respond(otherwise);
+                    }
+                })
+                .exceptionally(failure -> {
+                    exchange.respond(busy());
+                    return null;
+                });
     }
 
     private void awaitScrape(Exchange exchange) {

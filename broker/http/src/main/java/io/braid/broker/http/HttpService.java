@@ -1,8 +1,15 @@
 package io.braid.broker.http;
 
+import java.util.concurrent.CompletableFuture;
+
 /** Handles HTTP requests. */
 @FunctionalInterface
 public interface HttpService {
     /** Handles a request and responds now or later. Called on the connection's event loop, so it must not block. */
     void handle(Exchange exchange);
+
+    /** Returns whether a request has the login of a user with ALTER on the cluster, who could grant itself any other right. */
+    default CompletableFuture<Boolean> isFromAdministrator(Request request) {
+        return CompletableFuture.completedFuture(false);
+    }
 }

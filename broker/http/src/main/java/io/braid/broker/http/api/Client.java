@@ -27,7 +27,7 @@ public final class Client implements AutoCloseable {
     /** The client id of these requests in quotas and the audit log. */
     private static final String CLIENT_ID = Caller.HTTP_CLIENT_ID;
 
-    private static final String LISTENER = "HTTP";
+    static final String LISTENER = "HTTP";
 
     /** The source of connection ids. They start high to avoid the ids of real connections, which start at 1. */
     private static final AtomicLong IDS = new AtomicLong(1L << 48);

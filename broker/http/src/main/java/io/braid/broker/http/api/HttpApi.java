@@ -1,5 +1,7 @@
 package io.braid.broker.http.api;
 
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
 import io.braid.broker.access.Identity;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.http.EventStream;
@@ -10,6 +12,7 @@ import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.Principal;
 import io.braid.protocol.network.SharedBudget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
@@ -23,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -42,6 +46,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final ExecutorService threads;
     private final CrossSiteCheck sites;
     private final HttpAuthenticator authenticator;
+    private final Authorizer authorizer;
     private final SharedCapacity requestSlots =
             new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
     private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
@@ -64,6 +69,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
             ExecutorService threads,
             Collection<String> names,
             HttpAuthenticator authenticator,
+            Authorizer authorizer,
             long memoryBytes,
             SharedBudget heap) {
         this.router = router;
@@ -71,6 +77,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
         this.threads = threads;
         this.sites = new CrossSiteCheck(names);
         this.authenticator = authenticator;
+        this.authorizer = authorizer;
         this.memory = new SharedCapacity(
                 "bytes of HTTP bodies and responses (http.memory.percent)", memoryBytes, SMALL_BYTES, heap);
     }
@@ -90,6 +97,21 @@ public final class HttpApi implements HttpService, AutoCloseable {
                 exchange.respond(errorResponse(failure));
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isFromAdministrator(Request request) {
+        return authenticator
+                .authenticate(request)
+                .handle((identity, failure) -> failure == null
+                        && !identity.principal().equals(Principal.ANONYMOUS)
+                        && authorizer.allowsOnCluster(
+                                new Caller(
+                                        identity.principal(),
+                                        Client.LISTENER,
+                                        request.peer().address(),
+                                        Caller.HTTP_CLIENT_ID),
+                                AclOperation.ALTER));
     }
 
     private void serve(Exchange exchange, Identity identity) {
