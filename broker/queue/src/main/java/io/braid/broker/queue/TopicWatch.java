@@ -32,10 +32,7 @@ final class TopicWatch implements FetchInterest {
             return () -> {
                 watch.ended = true;
                 node.shards()
-                        .read(
-                                shardId,
-                                (snapshots, removal) -> removal.remove(topicId, ALL_PARTITIONS, watch),
-                                () -> {});
+                        .unregister(shardId, (snapshots, removal) -> removal.remove(topicId, ALL_PARTITIONS, watch));
             };
         };
     }
