@@ -54,7 +54,7 @@ final class MirrorPlan {
             new TreeSet<>(Comparator.comparing(SyncNote::kind).thenComparing(SyncNote::text));
     private final Set<String> groups = new HashSet<>();
     private final Set<String> copied = new HashSet<>();
-    private int replicas = DEFAULT_REPLICAS;
+    private int targetBrokers = Integer.MAX_VALUE;
     private boolean compacted;
     private long partitions;
     private long offsets;
@@ -75,9 +75,8 @@ final class MirrorPlan {
     Map<String, Object> read(Consumer<Map<String, Object>> topics) {
         Collection<Node> brokers = SourceCalls.await(
                 "describe the cluster", source.describeCluster().nodes());
-        target.ifPresent(here -> replicas = Math.min(
-                DEFAULT_REPLICAS,
-                KafkaFutures.await(here.describeCluster().nodes()).size()));
+        target.ifPresent(here -> targetBrokers =
+                KafkaFutures.await(here.describeCluster().nodes()).size());
         Optional<Map<String, Long>> sizes = sizes(brokers);
         KafkaCatalog catalog = new KafkaCatalog(source);
         catalog.topics(link::matches, true, page -> describe(select(page), sizes, topics));
@@ -190,11 +189,8 @@ final class MirrorPlan {
             note(Kind.TOPIC, topic.name(), "the link may not read its records; allow its principal Read at the source");
         }
         int factor = topic.partitions().get(0).replicas().size();
-        if (factor > replicas) {
-            note(
-                    Kind.SETTING,
-                    "replication factor " + factor,
-                    "not copied; copies get this cluster's default, or the value of a prefix rule");
+        if (factor > targetBrokers) {
+            note(SettingRules.fewerReplicasNote(factor, targetBrokers));
         }
     }
 
@@ -203,8 +199,10 @@ final class MirrorPlan {
             note(SettingRules.unreadableNote(topic.name()));
             return Map.of();
         }
-        SettingRules.Translation result =
-                SettingRules.translate(topic.settings().get(), MirrorPlan::defaultOf, replicas);
+        SettingRules.Translation result = SettingRules.translate(
+                topic.settings().get(),
+                MirrorPlan::defaultOf,
+                Math.min(targetBrokers, Math.max(DEFAULT_REPLICAS, topic.replicas())));
         result.notes().forEach(this::note);
         if (result.settings().getOrDefault(TopicKeys.CLEANUP.name(), "").contains("compact")) {
             compacted = true;

@@ -3,6 +3,7 @@ package io.braid.broker.feed;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +17,9 @@ public final class TopicChangesResponse extends FeedResponse {
      *
      * @param partitionCount 0 if the topic was deleted
      * @param settings the settings of the topic itself
+     * @param replicas the replication factor, or 0 in the response of an older broker
      */
-    public record Entry(String name, Uuid id, int partitionCount, Map<String, String> settings) {}
+    public record Entry(String name, Uuid id, int partitionCount, Map<String, String> settings, int replicas) {}
 
     private BrokerView view = BrokerView.NONE;
     private long rulesHash;
@@ -90,8 +92,23 @@ public final class TopicChangesResponse extends FeedResponse {
         defaults = readSettings(in);
         List<Map<String, String>> settings = in.readList(FeedResponse::readSettings);
         topics = in.readList(from ->
-                new Entry(from.readString(), from.readUuid(), from.readVarint(), at(settings, from.readVarint())));
+                new Entry(from.readString(), from.readUuid(), from.readVarint(), at(settings, from.readVarint()), 0));
         next = in.readString();
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        topics.forEach(topic -> out.writeVarint(topic.replicas()));
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        List<Entry> extended = new ArrayList<>();
+        for (Entry topic : topics) {
+            extended.add(
+                    new Entry(topic.name(), topic.id(), topic.partitionCount(), topic.settings(), in.readVarint()));
+        }
+        topics = extended;
     }
 
     private static Map<String, String> at(List<Map<String, String>> settings, int index) {

@@ -77,14 +77,15 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             String name = names.get(taken++);
             Optional<TopicImage> topic = image.topic(name);
             if (topic.isEmpty()) {
-                entries.add(new Entry(name, Uuid.ZERO_UUID, 0, Map.of()));
+                entries.add(new Entry(name, Uuid.ZERO_UUID, 0, Map.of(), 0));
             } else if (!topic.get().internal()) {
                 settings.add(topic.get().configs());
                 entries.add(new Entry(
                         name,
                         topic.get().id(),
                         topic.get().partitionCount(),
-                        topic.get().configs()));
+                        topic.get().configs(),
+                        image.replicationFactor(topic.get(), 0)));
             }
         }
         String next = taken < names.size() ? names.get(taken - 1) : "";

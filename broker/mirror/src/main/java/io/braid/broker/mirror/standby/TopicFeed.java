@@ -205,7 +205,8 @@ final class TopicFeed {
         }
         SourceTopic.Settings settings = new SourceTopic.Settings(
                 topic.settings(), inherited.computeIfAbsent(rulesOf(topic.name()), this::inherit));
-        return new SourceTopic(topic.name(), topic.id(), topic.partitionCount(), Optional.of(settings));
+        return new SourceTopic(
+                topic.name(), topic.id(), topic.partitionCount(), Optional.of(settings), topic.replicas());
     }
 
     /** Returns the prefixes of the rules that match a name, shortest first. */

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Records which ACLs and quotas a link has created, so that it never changes or removes local ones. A claim is a config
+ * Records which ACLs, quotas, rules and views a link has created, so that it never changes or removes local ones. A claim is a config
  * resource that clients cannot see, named {@code LINK_ID KIND KEY}.
  */
 final class Claims {
@@ -37,6 +37,11 @@ final class Claims {
             }
         });
         return claims;
+    }
+
+    /** Returns the values of a claim, which are empty if it does not exist. */
+    Map<String, String> get(ClusterImage image, String key) {
+        return image.config(RESOURCE, prefix + key);
     }
 
     /** Returns the change that replaces a claim. An empty map releases it. */

@@ -54,7 +54,11 @@ public final class KafkaCatalog implements SourceCatalog {
                     topic == null
                             ? SourceTopic.missing(name)
                             : new SourceTopic(
-                                    name, id(topic), topic.partitions().size(), settings(configs.get(resource(name)))));
+                                    name,
+                                    id(topic),
+                                    topic.partitions().size(),
+                                    settings(configs.get(resource(name))),
+                                    replicas(topic)));
         }
         return described;
     }
@@ -115,6 +119,14 @@ public final class KafkaCatalog implements SourceCatalog {
 
     private static boolean isHidden(Throwable error) {
         return error instanceof UnknownTopicOrPartitionException || error instanceof TopicAuthorizationException;
+    }
+
+    /** Returns the lowest count, because a partition has additional replicas during a reassignment. */
+    private static int replicas(TopicDescription topic) {
+        return topic.partitions().stream()
+                .mapToInt(partition -> partition.replicas().size())
+                .min()
+                .orElse(0);
     }
 
     private static Uuid id(TopicDescription topic) {

@@ -114,6 +114,16 @@ public final class SettingRules {
                 "");
     }
 
+    /** Returns the note for the copies that have fewer replicas than their source topics. */
+    public static SyncNote fewerReplicasNote(int atSource, int here) {
+        return new SyncNote(
+                SyncNote.Kind.SETTING,
+                "replication factor " + atSource,
+                "lowered to " + here + " here; to keep it, run " + atSource
+                        + " brokers before the link creates the copies," + " or add replicas after the promotion",
+                "");
+    }
+
     /** Returns a note if the topic is a view, which stores nothing that a link could copy. */
     public static Optional<SyncNote> viewNote(SourceTopic topic) {
         return topic.settings()

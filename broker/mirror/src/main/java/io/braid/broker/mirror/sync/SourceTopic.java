@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.image.TopicImage;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -10,8 +11,13 @@ import org.apache.kafka.common.Uuid;
  * @param id zero if the source has no topic ids
  * @param partitionCount 0 if the topic does not exist
  * @param settings empty if the link may not read them
+ * @param replicas the replication factor, or 0 if the source does not report it
  */
-public record SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings) {
+public record SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings, int replicas) {
+    public SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings) {
+        this(name, id, partitionCount, settings, 0);
+    }
+
     /**
      * The effective settings of a topic.
      *
@@ -27,5 +33,10 @@ public record SourceTopic(String name, Uuid id, int partitionCount, Optional<Set
 
     public boolean exists() {
         return partitionCount > 0;
+    }
+
+    /** Returns the prefix that the topic covers, if it is a view. */
+    Optional<String> viewOf() {
+        return settings.map(known -> known.own().get(TopicImage.VIEW_OF));
     }
 }

@@ -7,8 +7,17 @@ import java.util.Locale;
  *
  * @param subject the name of the topic, group, user or other item; "" if the note covers all items of the kind
  * @param command the shell command that recreates the item or removes the obstacle, or ""
+ * @param gap whether records or group offsets are missing here, so that a promotion must be forced
  */
-public record SyncNote(Kind kind, String subject, String message, String command) {
+public record SyncNote(Kind kind, String subject, String message, String command, boolean gap) {
+    public SyncNote(Kind kind, String subject, String message, String command) {
+        this(kind, subject, message, command, false);
+    }
+
+    public SyncNote asGap() {
+        return new SyncNote(kind, subject, message, command, true);
+    }
+
     /** The kinds of item, most urgent first. */
     public enum Kind {
         TOPIC,

@@ -91,6 +91,7 @@ public final class TopicDiscovery {
         private final MirrorLink link;
         private final Consumer<SyncNote> notes;
         private final DynamicConfigs dynamic;
+        private final int usableBrokers;
         private final Map<SettingsKey, Configs> translated = new HashMap<>();
         private final List<NewTopic> withIds = new ArrayList<>();
         private final List<NewTopic> views = new ArrayList<>();
@@ -104,27 +105,35 @@ public final class TopicDiscovery {
             this.link = link;
             this.notes = notes;
             this.dynamic = DynamicConfigs.of(image, nodeId);
+            this.usableBrokers = (int) image.brokers().stream()
+                    .filter(broker -> !broker.cordoned())
+                    .count();
         }
 
         void compare(SourceTopic source) {
             TopicImage local = image.topic(source.name()).orElse(null);
             Optional<SyncNote> view = SettingRules.viewNote(source);
             if (view.isPresent() && (local == null || local.isView())) {
-                if (local != null || createView(source)) {
+                if (local != null && !source.viewOf().equals(Optional.of(local.viewOf()))) {
+                    gap(
+                            source,
+                            "not copied, because a local view of another prefix has the same name; delete the local view");
+                } else if (local != null || createView(source)) {
                     note(source, "is a view, whose offsets differ here; reset its groups to a time after a failover");
                 } else {
-                    notes.accept(view.get());
+                    notes.accept(view.get().asGap());
                 }
             } else if (local == null) {
                 if (source.exists() && fits(source)) {
                     create(source);
                 }
             } else if (link.mirrors(local)) {
-                if (checkIdentity(source, local) && link.stateOf(local).acceptsCopies()) {
+                if (checkIdentity(source, local)) {
+                    // The controller rejects a change to a stopped topic, which returns its promotion to waiting.
                     update(source, local);
                 }
             } else if (source.exists() && !link.created(local)) {
-                note(source, "not copied, because a local topic has the same name; to copy it, delete the local topic");
+                gap(source, "not copied, because a local topic has the same name; to copy it, delete the local topic");
             }
         }
 
@@ -142,11 +151,11 @@ public final class TopicDiscovery {
 
         private boolean fits(SourceTopic source) {
             if (!Topic.isValid(source.name()) || source.name().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
-                note(source, "not copied, because its name is invalid or reserved");
+                gap(source, "not copied, because its name is invalid or reserved");
                 return false;
             }
             if (source.partitionCount() > defaults.maxPartitions()) {
-                note(
+                gap(
                         source,
                         "has " + source.partitionCount() + " partitions, but max.topic.partitions is "
                                 + defaults.maxPartitions() + "; raise that setting");
@@ -160,6 +169,11 @@ public final class TopicDiscovery {
             int replicas = factor == TopicDefaults.CLUSTER_DEFAULT
                     ? Math.min(DEFAULT_REPLICAS, image.brokers().size())
                     : factor;
+            int possible = Math.min(source.replicas(), usableBrokers);
+            if (possible > replicas) {
+                factor = possible;
+                replicas = possible;
+            }
             Configs own = settings(source, replicas).orElse(SettingRules.KEEP_EVERYTHING);
             boolean compacted = configs.effective(
                             TopicKeys.CLEANUP, image.prefixRules().settings(source.name(), own), dynamic)
@@ -227,6 +241,9 @@ public final class TopicDiscovery {
         }
 
         private Optional<Configs> settings(SourceTopic source, int replicas) {
+            if (replicas < source.replicas()) {
+                notes.accept(SettingRules.fewerReplicasNote(source.replicas(), replicas));
+            }
             if (source.settings().isEmpty()) {
                 notes.accept(SettingRules.unreadableNote(source.name()));
             }
@@ -245,6 +262,10 @@ public final class TopicDiscovery {
 
         private void note(SourceTopic source, String message) {
             notes.accept(new SyncNote(Kind.TOPIC, source.name(), message, ""));
+        }
+
+        private void gap(SourceTopic source, String message) {
+            notes.accept(new SyncNote(Kind.TOPIC, source.name(), message, "").asGap());
         }
 
         List<Step> steps() {

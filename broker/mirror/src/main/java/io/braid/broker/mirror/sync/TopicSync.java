@@ -26,6 +26,7 @@ final class TopicSync {
 
     private boolean retriesOverflowed;
     private final RuleSync rules;
+    private final ViewSync views;
     private SyncNotes notes = new SyncNotes();
 
     /** The image at the start of the previous round, or null if the next round must read everything. */
@@ -35,6 +36,7 @@ final class TopicSync {
         this.local = local;
         this.discovery = discovery;
         this.rules = new RuleSync(local);
+        this.views = new ViewSync(local);
     }
 
     SyncNotes notes() {
@@ -47,7 +49,7 @@ final class TopicSync {
 
     /** Returns whether only a complete round will retry all topics that could not be copied. */
     boolean needsCompleteRound() {
-        return retriesOverflowed;
+        return retriesOverflowed || notes.hasDroppedGaps();
     }
 
     /** Makes the next round read everything. */
@@ -60,6 +62,9 @@ final class TopicSync {
         ClusterImage image = local.image();
         MirrorLink link = local.in(image);
         boolean all = previous == null || !retryDeletedHere(link, image.changesSince(previous));
+        if (!all) {
+            retryViewsCreatedHere(image);
+        }
         previous = null;
         Round round = new Round(image.topicNames("", ""));
         retriesOverflowed &= !all;
@@ -71,8 +76,12 @@ final class TopicSync {
         } else {
             Pages.of(List.copyOf(round.overdue), KafkaCatalog.PAGE)
                     .forEach(page -> round.apply(catalog.describe(page)));
-            round.found.list().forEach(notes::add);
+            notes.addAll(round.found);
         }
+        // A topic that is promoted is no longer missing, and the source reports no change for it.
+        notes.gaps().stream()
+                .filter(gap -> !link.selects(gap.subject()))
+                .forEach(gap -> notes.remove(Kind.TOPIC, gap.subject()));
         previous = image;
         return complete;
     }
@@ -85,6 +94,14 @@ final class TopicSync {
             }
         }
         return true;
+    }
+
+    /** Schedules the missing views that the operator has since created. */
+    private void retryViewsCreatedHere(ClusterImage image) {
+        notes.gaps().stream()
+                .map(SyncNote::subject)
+                .filter(name -> image.topic(name).filter(TopicImage::isView).isPresent())
+                .forEach(name -> retries.add(name));
     }
 
     private final class Round {
@@ -109,6 +126,7 @@ final class TopicSync {
                     seen.set(at);
                 }
             }
+            views.deleteOutdated(topics);
             ClusterImage image = local.image();
             for (TopicDiscovery.Step step : discovery.plan(image, local.in(image), topics, found::add)) {
                 List<CommandResult.Item> items = CommandItems.of(
@@ -119,10 +137,11 @@ final class TopicSync {
                     }
                 }
             }
+            views.claim(topics);
         }
 
         private void onRejected(String topic, CommandResult.Item item) {
-            found.add(
+            found.addGap(
                     Kind.TOPIC,
                     topic,
                     "cannot be created or updated here: "
@@ -140,7 +159,9 @@ final class TopicSync {
             for (int at = seen.nextClearBit(0); at < localNames.size(); at = seen.nextClearBit(at + 1)) {
                 String name = localNames.get(at);
                 if (link.matches(name)
-                        && image.topic(name).filter(link::mirrors).isPresent()) {
+                        && image.topic(name)
+                                .filter(topic -> link.mirrors(topic) || views.isCopy(image, topic))
+                                .isPresent()) {
                     missing.add(SourceTopic.missing(name));
                 }
                 if (missing.size() == KafkaCatalog.PAGE) {

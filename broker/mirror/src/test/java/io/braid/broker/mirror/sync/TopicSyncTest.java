@@ -2,7 +2,11 @@ package io.braid.broker.mirror.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.controller.Command;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.TopicImage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -130,6 +134,63 @@ class TopicSyncTest {
 
         assertThat(cluster.syncTopics()).singleElement().asString().contains("a.view", "offsets differ");
         assertThat(cluster.topic("a.view").viewOf()).isEqualTo("a.t");
+    }
+
+    @Test
+    void viewFollowsItsSourceAndMakesRoomForACompactedTopic() {
+        cluster.put("a.view", 1, Map.of("view.of", "a.s"), Map.of());
+        cluster.syncTopics();
+        cluster.topics.remove("a.view");
+        cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
+        cluster.syncTopics();
+        assertThat(cluster.topic("a.view").viewOf()).isEqualTo("a.t");
+
+        cluster.controller.apply(new Command.CreateTopics(
+                List.of(NewTopic.of(new Uuid(9, 9), "a.mine", 1, 1, Map.of("view.of", "a.x"))),
+                PoolPolicy.DEFAULT,
+                false));
+        cluster.topics.remove("a.view");
+        cluster.put("a.table", 1, Map.of("cleanup.policy", "compact"), Map.of());
+        cluster.syncTopics();
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.image().topicNames("", "")).containsExactly("a.mine", "a.table");
+    }
+
+    @Test
+    void partitionThatIsAddedToAStoppedTopicIsAGap() {
+        cluster.put("a.t", 1);
+        cluster.syncTopics();
+        cluster.stop("a.t");
+        cluster.put("a.t", 2);
+
+        cluster.syncTopics();
+
+        assertThat(cluster.topicSync.notes().gaps())
+                .extracting(SyncNote::subject)
+                .containsExactly("a.t");
+    }
+
+    @Test
+    void copyKeepsItsReplicationFactorAsFarAsTheBrokersAllow() {
+        for (int id = 2; id <= 4; id++) {
+            cluster.controller.addBroker(id, "PLAINTEXT", "broker-" + id, 9092);
+        }
+        for (int replicas : List.of(1, 4, 5)) {
+            cluster.topics.put(
+                    "a." + replicas,
+                    new SourceTopic(
+                            "a." + replicas,
+                            new Uuid(8, replicas),
+                            1,
+                            Optional.of(new SourceTopic.Settings(Map.of(), Map.of())),
+                            replicas));
+        }
+
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("replication factor 5: lowered to 4");
+        assertThat(cluster.image().topicsWithPrefix(""))
+                .extracting(topic -> cluster.image().replicationFactor(topic, 0))
+                .containsExactly(3, 4, 4);
     }
 
     @Test

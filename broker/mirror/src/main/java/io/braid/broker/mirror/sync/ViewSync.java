@@ -1,0 +1,79 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.controller.MirrorChange;
+import io.braid.image.ClusterImage;
+import io.braid.image.MirrorLink;
+import io.braid.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Deletes the copies of views that the source has deleted. A view stores no records and has no mirror state, so a claim
+ * ties it to the source's view with the same name and prefix. Owned by the sync thread; blocks.
+ */
+final class ViewSync {
+    private static final String ID = "id";
+    private static final String SOURCE_ID = "source.id";
+
+    private final LocalLink local;
+    private final Claims claims;
+
+    ViewSync(LocalLink local) {
+        this.local = local;
+        this.claims = new Claims(local.id(), "view");
+    }
+
+    /** Returns whether a local topic is the copy of a view. */
+    boolean isCopy(ClusterImage image, TopicImage topic) {
+        return topic.isView()
+                && topic.id().toString().equals(claims.get(image, topic.name()).get(ID));
+    }
+
+    /** Deletes the copies whose source views no longer exist, or were replaced. */
+    void deleteOutdated(List<SourceTopic> topics) {
+        ClusterImage image = local.image();
+        MirrorLink link = local.in(image);
+        List<Command.TopicRef> deleted = new ArrayList<>();
+        List<ConfigChange> released = new ArrayList<>();
+        for (SourceTopic source : topics) {
+            image.topic(source.name())
+                    .filter(view -> isCopy(image, view) && link.selects(view.name()))
+                    .filter(view -> !source.exists() || !claimOf(view, source).equals(claims.get(image, view.name())))
+                    .ifPresent(view -> {
+                        deleted.add(Command.TopicRef.of(view.id()));
+                        released.add(claims.set(view.name(), Map.of()));
+                    });
+        }
+        if (!deleted.isEmpty()
+                && local.submit(new Command.DeleteTopics(deleted)).ok()) {
+            submit(released);
+        }
+    }
+
+    /** Claims the local views that equal a view of the source. */
+    void claim(List<SourceTopic> topics) {
+        ClusterImage image = local.image();
+        MirrorLink link = local.in(image);
+        List<ConfigChange> changes = new ArrayList<>();
+        for (SourceTopic source : topics) {
+            source.viewOf()
+                    .flatMap(prefix -> image.topic(source.name())
+                            .filter(view -> view.isView() && view.viewOf().equals(prefix)))
+                    .filter(view -> link.selects(view.name()) && !isCopy(image, view))
+                    .ifPresent(view -> changes.add(claims.set(view.name(), claimOf(view, source))));
+        }
+        submit(changes);
+    }
+
+    private static Map<String, String> claimOf(TopicImage view, SourceTopic source) {
+        return Map.of(ID, view.id().toString(), SOURCE_ID, source.id().toString());
+    }
+
+    private void submit(List<ConfigChange> changes) {
+        Claims.commands(changes)
+                .forEach(command -> local.submit(new Command.Mirror(local.id(), new MirrorChange.Sync(command))));
+    }
+}
