@@ -7,6 +7,7 @@ import io.braid.client.network.BrokerLink;
 import io.braid.client.network.BrokerLinks;
 import io.braid.client.network.EventLoops;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
@@ -69,7 +70,7 @@ class MetadataFollowerTest {
 
     private void handle(RequestContext request) {
         if (request.apiKey() == ApiKeys.API_VERSIONS.id) {
-            request.reply(CATALOG.apiVersionsResponse());
+            request.reply(BraidIdentity.addTo(CATALOG.apiVersionsResponse(), (short) 1, (short) 1));
         } else {
             unanswered.add(request);
         }

@@ -2,6 +2,7 @@ package io.braid.client.network;
 
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
@@ -53,7 +54,7 @@ public final class ApiVersionRanges {
     private final Map<String, Short> features = new HashMap<>();
 
     ApiVersionRanges(ApiVersionsResponseData response) {
-        response.apiKeys().forEach(api -> {
+        BraidIdentity.usableApis(response).forEach(api -> {
             Optional<Api> ours = CATALOG.api(api.apiKey());
             if (ours.isPresent()) {
                 short min = (short) Math.max(api.minVersion(), ours.get().minVersion());

@@ -4,7 +4,7 @@ import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.ClientSoftware;
 import io.braid.client.network.Failures;
-import io.braid.protocol.watch.WatchApi;
+import io.braid.protocol.BraidIdentity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -76,9 +76,7 @@ final class ConditionalAppendSupport {
      */
     static boolean isSupported(ApiVersionsResponseData response) {
         Errors.forCode(response.errorCode()).maybeThrow();
-        boolean braid = response.apiKeys().stream()
-                .anyMatch(api -> api.apiKey() == WatchApi.KEY || api.apiKey() == WatchApi.DIRECT_KEY);
-        return braid
+        return BraidIdentity.isBraid(response)
                 && response.finalizedFeatures().stream()
                         .anyMatch(
                                 feature -> feature.name().equals(FEATURE) && feature.maxVersionLevel() >= FIRST_LEVEL);

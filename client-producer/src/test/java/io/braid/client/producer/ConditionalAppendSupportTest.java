@@ -2,6 +2,7 @@ package io.braid.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.BraidIdentity;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
@@ -15,6 +16,7 @@ class ConditionalAppendSupportTest {
         "Braid later,             10050, 9,  true",
         "a gateway of Braid,      10051, 8,  true",
         "Braid with older nodes,  10050, 7,  false",
+        "another vendor,          10050, 30, false",
         "Kafka 4.3,               74,    30, false",
         "Kafka 2.4,               0,     0,  false",
     })
@@ -25,6 +27,9 @@ class ConditionalAppendSupportTest {
         response.finalizedFeatures()
                 .add(new FinalizedFeatureKey().setName("metadata.version").setMaxVersionLevel(level));
 
+        if (who.contains("Braid")) {
+            BraidIdentity.addTo(response, level, level);
+        }
         assertThat(ConditionalAppendSupport.isSupported(response)).as(who).isEqualTo(heeded);
     }
 }

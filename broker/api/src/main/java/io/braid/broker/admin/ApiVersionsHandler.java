@@ -11,6 +11,7 @@ import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -77,6 +78,8 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
             addFeatures(response, image, ownClient ? MetadataVersion.FEATURE : MetadataFeature.BRAID_NAME);
             if (!ownClient) {
                 addKafkaRelease(response);
+            } else if (MetadataFeature.isBraidLibrary(request.clientSoftwareName())) {
+                BraidIdentity.addTo(response, MetadataVersion.MIN, MetadataVersion.LATEST);
             }
         }
         if (version < FIRST_VERSION_WITH_LEVEL_ZERO) {

@@ -115,7 +115,7 @@ class ClusterHandlersTest {
                     .isEqualTo(MetadataFeature.KAFKA_LEVEL);
             assertThat(braid.finalizedFeatures().find("metadata.version").maxVersionLevel())
                     .isEqualTo(cluster.image().metadataVersion());
-            assertThat(braid.supportedFeatures().find("braid.metadata.version")).isNull();
+            assertThat(braid.supportedFeatures().find("braid.metadata.version")).isNotNull();
         }
 
         @Test

@@ -1,6 +1,7 @@
 package io.braid.broker.handler;
 
 import io.braid.controller.MetadataVersion;
+import io.braid.protocol.BraidIdentity;
 
 /**
  * The names under which clients see {@link MetadataVersion}. Kafka's tools translate the level of
@@ -9,7 +10,7 @@ import io.braid.controller.MetadataVersion;
  * Stateless.
  */
 public final class MetadataFeature {
-    public static final String BRAID_NAME = "braid.metadata.version";
+    public static final String BRAID_NAME = BraidIdentity.FEATURE;
 
     /** Kafka's level for 4.3-IV0. It must stay above Braid's levels, so that updates are unambiguous. */
     public static final short KAFKA_LEVEL = 30;
@@ -23,7 +24,11 @@ public final class MetadataFeature {
      * @param softwareName the name in the client's ApiVersions request
      */
     public static boolean expectsBraidLevel(String softwareName, String clientId) {
-        return softwareName.equals("braid-client") || clientId.equals("braid-cli");
+        return isBraidLibrary(softwareName) || clientId.equals("braid-cli");
+    }
+
+    public static boolean isBraidLibrary(String softwareName) {
+        return softwareName.equals("braid-client");
     }
 
     public static boolean hasName(String feature) {

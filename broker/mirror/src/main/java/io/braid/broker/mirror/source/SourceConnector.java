@@ -1,8 +1,10 @@
 package io.braid.broker.mirror.source;
 
 import io.braid.client.network.ClientSecurity;
+import io.braid.client.network.ClientSoftware;
 import io.braid.client.network.LoginExchange;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolClient;
@@ -12,7 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,6 +27,9 @@ public final class SourceConnector implements AutoCloseable {
             .kafka(ApiKeys.FETCH, (short) 11, ApiKeys.FETCH.latestVersion(false))
             .kafka(ApiKeys.LIST_OFFSETS)
             .build();
+
+    /** The first version with features, also from Kafka 2.4. */
+    private static final short API_VERSIONS_VERSION = 3;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -84,13 +88,10 @@ public final class SourceConnector implements AutoCloseable {
 
     private CompletableFuture<SourceConnection> negotiate(ProtocolClient client, String host, ApiCatalog catalog) {
         Duration timeout = Duration.ofMillis(settings.requestTimeoutMs());
-        return client.send(ApiKeys.API_VERSIONS.id, (short) 0, new ApiVersionsRequestData(), timeout)
+        return client.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(ApiVersionsResponseData.class::cast)
                 .thenApply(response -> new SourceConnection(
-                        client,
-                        common(response, catalog),
-                        response.apiKeys().stream().anyMatch(api -> api.apiKey() >= ApiCatalog.FIRST_VENDOR_KEY),
-                        timeout))
+                        client, common(response, catalog), BraidIdentity.isBraid(response), timeout))
                 .thenCompose(connection -> security.login()
                         .map(login -> LoginExchange.run(client, login, host, timeout))
                         .orElse(CompletableFuture.completedFuture(null))
@@ -100,12 +101,13 @@ public final class SourceConnector implements AutoCloseable {
     private static Map<Short, Short> common(ApiVersionsResponseData response, ApiCatalog catalog) {
         Errors.forCode(response.errorCode()).maybeThrow();
         Map<Short, Short> versions = new HashMap<>();
-        response.apiKeys().forEach(theirs -> catalog.api(theirs.apiKey()).ifPresent(ours -> {
-            short highest = (short) Math.min(ours.maxVersion(), theirs.maxVersion());
-            if (highest >= Math.max(ours.minVersion(), theirs.minVersion())) {
-                versions.put(theirs.apiKey(), highest);
-            }
-        }));
+        BraidIdentity.usableApis(response)
+                .forEach(theirs -> catalog.api(theirs.apiKey()).ifPresent(ours -> {
+                    short highest = (short) Math.min(ours.maxVersion(), theirs.maxVersion());
+                    if (highest >= Math.max(ours.minVersion(), theirs.minVersion())) {
+                        versions.put(theirs.apiKey(), highest);
+                    }
+                }));
         return versions;
     }
 
