@@ -101,7 +101,7 @@ class ManyTopicsTest {
     void preparedTopicsAcceptRecordsImmediatelyAndAreReleasedTogether() throws Exception {
         try (Producer<String, String> producer = producer()) {
             sendToAll(producer);
-            assertThat(producer.routing().topicCount()).isEqualTo(WatchApi.MAX_TOPICS);
+            assertThat(producer.routing().topicCount()).isEqualTo(NAMES.size());
         }
         try (Consumer<String, String> consumer = consumer("")) {
             consumer.assign(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
+import io.braid.client.routing.RoutingTable;
 import io.braid.protocol.watch.WatchApi;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,11 +60,14 @@ class PackedRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"t20001", "created-automatically"})
-    void sequenceContinuesWithoutAnEntryInTheRoutingTable(String topic) throws Exception {
+    void packedTopicKeepsItsSequenceAndIsListed(String topic) throws Exception {
+        RoutingTable before = producer.routing();
         assertThat(List.of(send(topic), send(topic), send(topic))).containsExactly(0L, 1L, 2L);
         ProducerRecord<String, String> record = new ProducerRecord<>(topic, null, "v");
         assertThat(producer.sendIfEndIs(3, List.of(record, record)).get()).hasSize(2);
-        assertThat(producer.routing().topic(topic)).isEmpty();
+        RoutingTable after = producer.routing();
+        assertThat(after.brokers()).containsKey(after.leader(after.topic(topic).orElseThrow(), 0));
+        assertThat(after.topics().containsAll(before.topics())).isTrue();
     }
 
     @Test

@@ -184,6 +184,11 @@ public final class RoutingTable {
                 : new RoutingTable(version, throughGateway(), clusterId, brokers, updated, topics);
     }
 
+    /** Returns this table with the topics of another one, after changes to them. */
+    RoutingTable withTopicsOf(RoutingTable other, List<TopicRoute> updated, List<String> removed) {
+        return new RoutingTable(version, throughGateway(), clusterId, brokers, shards, other.changed(updated, removed));
+    }
+
     private RoutingTable after(Delta delta, long newVersion) {
         return new RoutingTable(
                 newVersion,

@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -92,6 +94,30 @@ final class PackedTopics {
         page(entry).putInt(at(entry, FETCHED_S), nowS);
     }
 
+    /** Visits the routes from a position on, and returns the position at which later topics will follow. */
+    int forEachFrom(int position, Consumer<TopicRoute> action) {
+        return forEachEntry(position, entry -> action.accept(route(entry, name(entry))));
+    }
+
+    private int forEachEntry(int position, IntConsumer action) {
+        int entry = position;
+        for (int number = position / PAGE_BYTES; number < pages.size(); number++) {
+            int start = number * PAGE_BYTES;
+            for (entry = Math.max(entry, start);
+                    entry < start + pages.get(number).position();
+                    entry += NAME + nameLength(entry)) {
+                action.accept(entry);
+            }
+        }
+        return entry;
+    }
+
+    private String name(int entry) {
+        ByteBuffer page = page(entry);
+        return new String(
+                page.array(), page.arrayOffset() + at(entry, NAME), nameLength(entry), StandardCharsets.US_ASCII);
+    }
+
     private int add(String name) {
         if (++size > slots.length / 8 * 5) {
             grow();
@@ -108,21 +134,13 @@ final class PackedTopics {
 
     private void grow() {
         slots = new int[2 * slots.length];
-        for (int number = 0; number < pages.size(); number++) {
-            ByteBuffer page = pages.get(number);
-            int start = number * PAGE_BYTES;
-            for (int entry = start; entry < start + page.position(); entry += NAME + nameLength(entry)) {
-                int slot = firstSlot(new String(
-                        page.array(),
-                        page.arrayOffset() + at(entry, NAME),
-                        nameLength(entry),
-                        StandardCharsets.US_ASCII));
-                while (slots[slot] != 0) {
-                    slot = nextSlot(slot);
-                }
-                slots[slot] = entry + 1;
+        forEachEntry(0, entry -> {
+            int slot = firstSlot(name(entry));
+            while (slots[slot] != 0) {
+                slot = nextSlot(slot);
             }
-        }
+            slots[slot] = entry + 1;
+        });
     }
 
     /** Returns the slot that holds the name, or the empty slot for it. */

@@ -496,8 +496,8 @@ public final class Producer<K, V> implements AutoCloseable {
         return shared.usedBytes();
     }
 
-    /** Returns the producer's current routing table. It omits one-partition topics beyond the first 20,000 topics. */
+    /** Returns the producer's current routing table. Beyond 20,000 topics, calling this method costs about 200 bytes of heap per topic. */
     public RoutingTable routing() {
-        return cluster.routing();
+        return shared.call(accumulator -> accumulator.topics().addPacked(cluster.routing()));
     }
 }

@@ -1,6 +1,9 @@
 package io.braid.client.producer;
 
+import io.braid.client.routing.ExtendedRouting;
+import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,14 @@ final class TopicStates {
     private final long maxPackedBytes;
     private PackedTopics packed = new PackedTopics();
     private int nextIndex;
+
+    /** The packed topics before {@link #listedUpTo}, as objects. Empty until the application requests the routing table. */
+    private ExtendedRouting listed = new ExtendedRouting();
+
+    private int listedUpTo;
+
+    /** The listed topics whose routes were refreshed since. */
+    private final Map<String, TopicRoute> refreshed = new HashMap<>();
 
     TopicStates(long maxPackedBytes) {
         this.maxPackedBytes = maxPackedBytes;
@@ -42,7 +53,11 @@ final class TopicStates {
 
     /** Adds or updates a packed topic that is not tracked. Returns its state if it is active, or else a handle. */
     TopicState pack(TopicRoute route, int nowS) {
-        packed.fetchedS(packed.put(route), nowS);
+        int entry = packed.put(route);
+        packed.fetchedS(entry, nowS);
+        if (entry < listedUpTo) {
+            refreshed.put(route.name(), route);
+        }
         TopicState topic = active.get(route.name());
         if (topic == null) {
             return new TopicState(TopicState.HANDLE, route);
@@ -98,6 +113,18 @@ final class TopicStates {
         return nextIndex;
     }
 
+    /** Returns the table with the packed topics added. */
+    RoutingTable addPacked(RoutingTable table) {
+        List<TopicRoute> added = new ArrayList<>(refreshed.values());
+        refreshed.clear();
+        listedUpTo = packed.forEachFrom(listedUpTo, added::add);
+        added.removeIf(route -> tracked.containsKey(route.name()));
+        return listedUpTo == 0
+                ? table
+                : listed.extend(
+                        table, added, name -> !tracked.containsKey(name) && packed.find(name) != PackedTopics.NO_ENTRY);
+    }
+
     List<String> activeNames() {
         return List.copyOf(active.keySet());
     }
@@ -112,6 +139,9 @@ final class TopicStates {
         active.values().forEach(topic -> topic.sequences.clear());
         if (isFull()) {
             packed = new PackedTopics();
+            listed = new ExtendedRouting();
+            listedUpTo = 0;
+            refreshed.clear();
         } else {
             packed.clearSequences();
         }
