@@ -2,6 +2,8 @@ package io.braid.broker.produce;
 
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
@@ -29,6 +32,8 @@ final class PartitionProduce {
     private int shardId = -1;
     private int storedAs;
     private boolean arriving;
+    private boolean followsMove;
+    private boolean submitted;
     private TopicRules.Settings settings;
     private Errors error = Errors.NONE;
     private String message;
@@ -73,6 +78,41 @@ final class PartitionProduce {
 
     boolean arriving() {
         return arriving;
+    }
+
+    /** Marks a partition with a move in progress, which its batch then follows unless it has a sequence number. */
+    void onMoving() {
+        followsMove = sizeBytes >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+                && BatchHeader.producerId(records, records.position()) < 0;
+    }
+
+    boolean followsMove() {
+        return followsMove;
+    }
+
+    /** Returns whether a move's switch rejected the batch unwritten, although this broker still leads the partition. */
+    boolean missedSwitch(ClusterImage image, int brokerId) {
+        return followsMove
+                && append != null
+                && append.error() == Errors.NOT_LEADER_OR_FOLLOWER
+                && append.row() < 0
+                && image.topic(topicId)
+                        .filter(topic -> image.shardOf(topic, partition).leader() == brokerId)
+                        .isPresent();
+    }
+
+    /** Replaces the append of a batch that {@link #missedSwitch} with one for the partition's current shard. */
+    void reroute(ClusterImage image) {
+        TopicImage topic = image.topic(topicId).orElseThrow();
+        routeTo(topicId, topic.shardOf(partition), topic.storedAs(partition), settings);
+        createAppend(append.minInSyncReplicas());
+    }
+
+    /** Returns true once for each append. */
+    boolean takeForSubmission() {
+        boolean take = append != null && !submitted;
+        submitted = true;
+        return take;
     }
 
     void reject(Errors reason, String text) {
@@ -140,12 +180,12 @@ final class PartitionProduce {
                     BatchHeader.producerEpoch(records, records.position()),
                     announced));
         }
-        append = new PartitionAppend(
-                topicId,
-                storedAs,
-                checked.batch(),
-                allAcks ? settings.minInSyncReplicas() : 0,
-                checked.logAppendTimeMs());
+        createAppend(allAcks ? settings.minInSyncReplicas() : 0);
+    }
+
+    private void createAppend(int minInSyncReplicas) {
+        submitted = false;
+        append = new PartitionAppend(topicId, storedAs, checked.batch(), minInSyncReplicas, checked.logAppendTimeMs());
         if (expectedEndOffset.isPresent()) {
             append.onlyAt(expectedEndOffset.getAsLong());
         }

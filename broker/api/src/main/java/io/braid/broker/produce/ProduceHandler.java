@@ -15,6 +15,7 @@ import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -63,6 +65,11 @@ public final class ProduceHandler implements ApiHandler {
 
     /** The largest request that the event loop decompresses itself. */
     private static final int MAX_QUICK_REQUEST_BYTES = 64 << 10;
+
+    private static final long REROUTE_BACKOFF_MS = 5;
+
+    /** The age of a request at which it no longer follows a move. A switch takes longer only without a controller. */
+    private static final long MAX_REROUTE_MS = 10_000;
 
     private final int brokerId;
     private final Shards shards;
@@ -127,6 +134,7 @@ public final class ProduceHandler implements ApiHandler {
         ProduceRequestData request = (ProduceRequestData) ctx.body();
         List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
         boolean mustUnpack = false;
+        boolean followsMove = false;
         Errors requestError = validate(ctx, request);
         ClusterImage now = image.get();
         for (ProduceRequestData.TopicProduceData sent : request.topicData()) {
@@ -138,7 +146,11 @@ public final class ProduceHandler implements ApiHandler {
                     return;
                 }
                 mustUnpack |= p.mustDecompress();
+                followsMove |= p.followsMove();
             }
+        }
+        if (followsMove) {
+            ctx.onCompleted(SwitchWait.holdLater(ctx.connection()));
         }
         boolean allAcks = request.acks() == ACKS_ALL;
         Optional<CheckingQueue> queue = ctx.connection().get(CheckingQueue.class);
@@ -244,7 +256,11 @@ public final class ProduceHandler implements ApiHandler {
                 p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
             } else {
                 p.routeTo(id, topic.get().shardOf(data.index()), topic.get().storedAs(data.index()), settings);
-                p.arriving(SwitchWait.isArriving(now, topic.get(), data.index(), brokerId));
+                Relocation relocation = topic.get().relocations().get(data.index());
+                if (relocation != null && relocation.move().isPresent()) {
+                    p.onMoving();
+                    p.arriving(SwitchWait.isArriving(now, topic.get(), data.index(), brokerId));
+                }
             }
             partitions.add(p);
         }
@@ -273,7 +289,7 @@ public final class ProduceHandler implements ApiHandler {
         boolean severalWriters = false;
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
-                if (p.append() != null) {
+                if (p.takeForSubmission()) {
                     byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>())
                             .add(p.append());
                 }
@@ -342,8 +358,38 @@ public final class ProduceHandler implements ApiHandler {
 
         private void complete() {
             waiting.decrementAndGet();
-            respond(ctx, topics);
+            if (mustReroute(ctx, topics)) {
+                var unused = ctx.connection()
+                        .eventLoop()
+                        .schedule(ctx.confined(() -> reroute(ctx, topics)), REROUTE_BACKOFF_MS, TimeUnit.MILLISECONDS);
+            } else {
+                respond(ctx, topics);
+            }
         }
+    }
+
+    /** A client's retry of a batch without a sequence number would follow its later batches, so the broker retries instead. */
+    private boolean mustReroute(RequestContext ctx, List<TopicProduce> topics) {
+        for (int t = 0; t < topics.size(); t++) {
+            List<PartitionProduce> partitions = topics.get(t).partitions();
+            for (int i = 0; i < partitions.size(); i++) {
+                if (partitions.get(i).missedSwitch(image.get(), brokerId)) {
+                    long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ctx.receivedNs());
+                    return ageMs < Math.min(MAX_REROUTE_MS, ((ProduceRequestData) ctx.body()).timeoutMs())
+                            && !ctx.connection().eventLoop().isShuttingDown();
+                }
+            }
+        }
+        return false;
+    }
+
+    private void reroute(RequestContext ctx, List<TopicProduce> topics) {
+        ClusterImage now = image.get();
+        topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(p -> p.missedSwitch(now, brokerId))
+                .forEach(p -> p.reroute(now));
+        append(ctx, now, topics, ((ProduceRequestData) ctx.body()).acks() == ACKS_ALL);
     }
 
     private void count(List<TopicProduce> topics) {

@@ -6,12 +6,20 @@ import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.ConnectionState;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Delays the produce requests of a connection while a partition is about to arrive on this broker. The source of a
- * move can learn of the switch first and redirect its producers here, and rejecting them would cost a backoff. Owned by
- * the connection's event loop; the connection's limit on requests in flight bounds the queue.
+ * Delays the produce requests of a connection during a partition move, in two cases.
+ *
+ * <ul>
+ * <li>The partition is about to arrive on this broker. The source can learn of the switch first and redirect its producers
+ *     here, and rejecting them would cost a backoff.
+ * <li>An earlier request has a batch without a sequence number for the partition. It may have to follow the partition to
+ *     another shard, and nothing else would stop later batches from overtaking it.
+ * </ul>
+ *
+ * <p>Owned by the connection's event loop; the connection's limit on requests in flight bounds the queue.
  */
 final class SwitchWait {
     private static final int MAX_WAIT_MS = 500;
@@ -34,11 +42,23 @@ final class SwitchWait {
     /** Runs {@code resume} once an image meets the condition or the wait times out, and then the delayed requests. */
     static void start(
             ConnectionState connection, MetadataSource metadata, Predicate<ClusterImage> arrived, Runnable resume) {
+        SwitchWait wait = begin(connection);
+        wait.delayed.addFirst(resume);
+        var unused = metadata.awaitImage(arrived, MAX_WAIT_MS).thenRunAsync(wait::end, connection.eventLoop());
+    }
+
+    /** Delays the connection's later requests until the returned action runs, on any thread. Running it again has no effect. */
+    static Runnable holdLater(ConnectionState connection) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        var unused = done.thenRunAsync(begin(connection)::end, connection.eventLoop());
+        return () -> done.complete(null);
+    }
+
+    private static SwitchWait begin(ConnectionState connection) {
         SwitchWait wait = connection.get(SwitchWait.class).orElseGet(SwitchWait::new);
         connection.put(wait);
         wait.waiting = true;
-        wait.delayed.addFirst(resume);
-        var unused = metadata.awaitImage(arrived, MAX_WAIT_MS).thenRunAsync(wait::end, connection.eventLoop());
+        return wait;
     }
 
     boolean isWaiting() {
