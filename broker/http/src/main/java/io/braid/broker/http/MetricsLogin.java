@@ -36,7 +36,12 @@ public final class MetricsLogin {
         if (file.isEmpty()) {
             return NONE;
         }
-        String password = TextFile.read(Path.of(file)).strip();
+        String password;
+        try {
+            password = TextFile.read(Path.of(file)).strip();
+        } catch (IOException e) {
+            throw new IOException(NodeKeys.METRICS_PASSWORD_FILE.name() + ": " + e.getMessage(), e);
+        }
         if (password.length() < MIN_PASSWORD_LENGTH) {
             throw new IOException("the password in " + file + " (" + NodeKeys.METRICS_PASSWORD_FILE.name()
                     + ") is too short; use at least " + MIN_PASSWORD_LENGTH + " random characters");
