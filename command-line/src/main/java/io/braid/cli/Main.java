@@ -1,7 +1,9 @@
 package io.braid.cli;
 
 import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.BraidNodeLauncher;
+import java.io.IOException;
 
 /** The entry point of the {@code braid} command. */
 public final class Main {
@@ -14,6 +16,15 @@ public final class Main {
         if (client && System.getProperty("braid.log.kafka") == null) {
             // The command reports client errors itself, in one line.
             System.setProperty("braid.log.kafka", "OFF");
+        }
+        String plugins = System.getenv().getOrDefault(Plugins.VARIABLE, "");
+        try {
+            if (!plugins.isEmpty()) {
+                Thread.currentThread().setContextClassLoader(Plugins.load(plugins));
+            }
+        } catch (IOException e) {
+            Console.ofProcess().error(e.getMessage());
+            System.exit(ExitCode.USAGE);
         }
         System.exit(BraidCommand.run(Console.ofProcess(), new BraidNodeLauncher(), arguments));
     }

@@ -14,6 +14,7 @@ import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.authentication.SaslHandlers;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.ShardCoordinatorLog;
@@ -43,6 +44,7 @@ import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.feed.FeedHandlers;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
@@ -162,6 +164,7 @@ final class NodeHandlers implements AutoCloseable {
             PeerCalls peers,
             ArchiveRole archive)
             throws IOException {
+        PermittedLogins linkLogins = PermittedLogins.inFiles(config.values().get(SaslKeys.LINK_LOGINS));
         clients = ClientMemory.of(config, memory, heap);
         readers = pool("braid-reader", config.requests().readerThreads());
         Executor coldReads = read -> {
@@ -360,7 +363,8 @@ final class NodeHandlers implements AutoCloseable {
         new VoterChanges(metadata, authorizer, metadata::alterQuorum).addTo(builder);
         new DescribeBalancerHandler(metadata, authorizer, metadata::describeBalancer).addTo(builder);
         mirroring = new Mirroring(
-                new Mirroring.Node(config, metadata, authorizer, shards, groups.coordinator(), peers, background),
+                new Mirroring.Node(
+                        config, metadata, authorizer, shards, groups.coordinator(), peers, linkLogins, background),
                 memory.mirrorBytes());
         mirroring.addTo(builder);
         backups = new Backups(new Backups.Node(

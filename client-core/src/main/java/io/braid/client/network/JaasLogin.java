@@ -19,6 +19,7 @@ import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
 import org.apache.kafka.common.security.kerberos.KerberosLogin;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Authenticates as configured by {@code sasl.mechanism} and {@code sasl.jaas.config}. Uses Kafka's login modules, which
@@ -31,6 +32,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
     private final Map<String, ?> configs;
     private final JaasContext context;
     private final LoginManager manager;
+    private final AuthenticateCallbackHandler responses;
 
     /**
      * Performs the part of the login that needs no broker, such as fetching a token. Blocks.
@@ -48,7 +50,27 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
                     case SaslConfigs.GSSAPI_MECHANISM -> KerberosLogin.class;
                     default -> DefaultLogin.class;
                 };
-        this.manager = LoginManager.acquireLoginManager(context, mechanism, login, configs);
+        this.responses = newHandler();
+        try {
+            responses.configure(configs, mechanism, context.configurationEntries());
+            this.manager = LoginManager.acquireLoginManager(context, mechanism, login, configs);
+        } catch (LoginException | RuntimeException e) {
+            responses.close();
+            throw e;
+        }
+    }
+
+    private AuthenticateCallbackHandler newHandler() {
+        if (configs.get(SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS) instanceof Class<?> plugin) {
+            if (Utils.newInstance(plugin) instanceof AuthenticateCallbackHandler handler) {
+                return handler;
+            }
+            throw new IllegalArgumentException(SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS + "=" + plugin.getName()
+                    + ": must implement AuthenticateCallbackHandler");
+        }
+        return mechanism.equals(OAUTHBEARER)
+                ? new OAuthBearerSaslClientCallbackHandler()
+                : new SaslClientCallbackHandler();
     }
 
     @Override
@@ -58,10 +80,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
 
     @Override
     public SaslClient newClient(String host) throws SaslException {
-        AuthenticateCallbackHandler responses = mechanism.equals(OAUTHBEARER)
-                ? new OAuthBearerSaslClientCallbackHandler()
-                : new SaslClientCallbackHandler();
-        responses.configure(configs, mechanism, context.configurationEntries());
+
         SaslClient client = asSubject(() -> Sasl.createSaslClient(
                 new String[] {mechanism}, ownName(), manager.serviceName(), host, configs, responses));
         if (client == null) {
@@ -81,6 +100,7 @@ final class JaasLogin implements SaslLogin, AutoCloseable {
     @Override
     public void close() {
         manager.release();
+        responses.close();
     }
 
     /** Runs an action as the subject, from which Kafka's callback handlers read the name and password. */

@@ -1,5 +1,6 @@
 package io.braid.cli.mirror;
 
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.broker.mirror.sync.SyncException;
@@ -62,7 +63,8 @@ final class MirrorPlanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         String addresses = source.addresses();
-        SourceSettings settings = SourceSettings.of(addresses, source.settings(console, addresses));
+        SourceSettings settings =
+                SourceSettings.of(addresses, source.settings(console, addresses), PermittedLogins.OF_USER);
         ClientOptions options = source.client(addresses);
         MirrorSource from = new MirrorSource(options.reachable(), SecretSettings.NONE, "");
         MirrorLink link = MirrorLink.of(Uuid.ZERO_UUID, "plan", from, prefixes, MirrorLink.UNLIMITED);

@@ -1,6 +1,7 @@
 package io.braid.cli.mirror;
 
 import io.braid.broker.config.HostPort;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.Endpoint;
@@ -67,7 +68,7 @@ final class SourceOptions {
         Map<String, String> settings = StoreFiles.inline(properties());
         settings.remove(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         try {
-            SourceSettings checked = SourceSettings.of(addresses, settings);
+            SourceSettings checked = SourceSettings.of(addresses, settings, PermittedLogins.OF_USER);
             checked.ignored().forEach(key -> console.error(key + " in --command-config has no effect on a link"));
             return checked.accepted();
         } catch (IllegalArgumentException e) {

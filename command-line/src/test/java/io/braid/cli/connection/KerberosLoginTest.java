@@ -11,10 +11,16 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -107,6 +113,51 @@ class KerberosLoginTest {
                         "listener.name.sasl_plaintext.gssapi.sasl.jaas.config",
                         jaas))
                 .hasMessageContaining("the Kerberos login of the node failed: ");
+    }
+
+    @Test
+    void linkUsesKerberosIfTheTargetPermitsIt() throws Exception {
+        String administrator = "admin/ops@" + REALM;
+        assertThat(run(administrator, "topics", "create", "linked").err()).isEmpty();
+        String settings = Files.readString(directory.resolve("client.properties")) + "bootstrap.servers="
+                + node.bootstrap().replace("127.0.0.1", "localhost") + "\n";
+        Path other = Files.writeString(directory.resolve("other.properties"), settings);
+        Path permitted = Files.writeString(
+                directory.resolve("permitted.properties"),
+                settings + "sasl.client.callback.handler.class=" + Plugin.class.getName());
+        try (TestNode target =
+                TestNode.start(directory.resolve("target"), "mirror.login.files", permitted.toString())) {
+            Function<Path, CommandLineRun> create = file -> CommandLineRun.of(
+                    "mirror",
+                    "create",
+                    "l",
+                    "--prefix",
+                    "linked",
+                    "--command-config",
+                    file.toString(),
+                    "--bootstrap",
+                    target.bootstrap());
+            assertThat(create.apply(other).err()).contains("sasl.mechanism=GSSAPI", "mirror.login.files");
+            CommandLineRun created = create.apply(permitted);
+            assertThat(created.code()).as(created.err()).isZero();
+            assertThat(Plugin.THREADS)
+                    .as("Braid's own connections use the plugin")
+                    .anyMatch(name -> name.contains("probe"));
+            Awaitility.await("the copy").atMost(Duration.ofSeconds(60)).until(() -> CommandLineRun.of(
+                            "topics", "list", "--bootstrap", target.bootstrap())
+                    .out()
+                    .contains("linked"));
+            CommandLineRun promoted = CommandLineRun.of("mirror", "promote", "l", "--bootstrap", target.bootstrap());
+            assertThat(promoted.code()).as(promoted.err()).isZero();
+        }
+    }
+
+    public static final class Plugin extends SaslClientCallbackHandler {
+        static final Set<String> THREADS = ConcurrentHashMap.newKeySet();
+
+        public Plugin() {
+            THREADS.add(Thread.currentThread().getName());
+        }
     }
 
     private static CommandLineRun run(String principal, String... arguments) throws Exception {

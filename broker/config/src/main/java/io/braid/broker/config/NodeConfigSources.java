@@ -33,6 +33,7 @@ public final class NodeConfigSources {
             "BRAID_JVM_OPTS",
             "BRAID_CDS",
             "BRAID_CDS_DIR",
+            "BRAID_PLUGINS",
             "BRAID_BUILD",
             "BRAID_BOOTSTRAP",
             "BRAID_CONTROLLER",

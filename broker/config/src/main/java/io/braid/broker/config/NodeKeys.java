@@ -544,6 +544,10 @@ public final class NodeKeys {
                             + " `listener.name.NAME.MECHANISM.KEY` to set it for one mechanism of that listener.",
                     SaslKeys.all())
             .section(
+                    "Logins of links",
+                    "See [Kerberos and login plugins](../guides/migrate.md#kerberos-and-login-plugins).",
+                    SaslKeys.LINK_LOGINS)
+            .section(
                     "Delegation tokens",
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
                     DelegationTokenKeys.all())

@@ -162,6 +162,14 @@ public final class SaslKeys {
             "ms",
             "The minimum time between two ticket renewals.");
 
+    public static final ConfigKey<List<String>> LINK_LOGINS = key(
+            "mirror.login.files",
+            ConfigType.setOf("a list of files", text -> text),
+            "",
+            "",
+            "Files of client properties whose logins links may use, such as Kerberos or a plugin. A link needs the same"
+                    + " sasl.* settings as one file, and addresses from that file's bootstrap.servers.");
+
     private static final String CLIENT_ONLY =
             "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
 

@@ -21,6 +21,7 @@ import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
 import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.standby.BraidChanges;
 import io.braid.broker.mirror.sync.LinkSyncs;
@@ -57,6 +58,7 @@ public final class Mirroring implements AutoCloseable {
             Shards shards,
             GroupCoordinator groups,
             PeerCalls peers,
+            PermittedLogins logins,
             Executor background) {
         int id() {
             return config.node().nodeId();
@@ -80,12 +82,18 @@ public final class Mirroring implements AutoCloseable {
                 new ShardCopies(node.shards()),
                 new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id()),
                 BraidChanges::open,
+                node.logins(),
                 FetchLimits.of(fetchBytes)));
         copyEnds =
                 new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         drivers = new Drivers(new Drivers.Node(
-                node.id(), node.metadata(), link -> syncs.start(link, BraidCatalog::new), copyEnds, activities));
+                node.id(),
+                node.metadata(),
+                link -> syncs.start(link, BraidCatalog::new, node.logins()),
+                node.logins(),
+                copyEnds,
+                activities));
     }
 
     private static LinkSyncs syncs(Node node) {
@@ -119,7 +127,7 @@ public final class Mirroring implements AutoCloseable {
                 OperatorApis.DESCRIBE_MIRRORS,
                 new DescribeMirrorsHandler(node.metadata(), node.authorizer(), activities, node.background()),
                 OperatorApis.ALTER_MIRROR,
-                new AlterMirrorHandler(node.metadata(), node.authorizer(), node.background()),
+                new AlterMirrorHandler(node.metadata(), node.authorizer(), node.background(), node.logins()),
                 OperatorApis.MIRROR_TOPICS,
                 new MirrorTopicsHandler(node.metadata(), node.authorizer(), node.background())));
         handlers.forEach(

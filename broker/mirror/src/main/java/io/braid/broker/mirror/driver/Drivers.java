@@ -2,6 +2,7 @@ package io.braid.broker.mirror.driver;
 
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.sync.LinkSync;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -42,6 +43,7 @@ public final class Drivers implements AutoCloseable {
             int nodeId,
             MetadataSource metadata,
             Function<MirrorLink, LinkSync> syncs,
+            PermittedLogins logins,
             CopyEnds copyEnds,
             Activities activities) {}
 

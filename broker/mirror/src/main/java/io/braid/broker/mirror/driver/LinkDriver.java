@@ -128,7 +128,7 @@ final class LinkDriver implements AutoCloseable {
 
         @Override
         public CompletableFuture<List<SourceEnd>> sourceEnds(List<Partition> partitions, List<CopyEnd> copies) {
-            sourceEnds = Optional.of(sourceEnds.orElseGet(SourceEnds::new));
+            sourceEnds = Optional.of(sourceEnds.orElseGet(() -> new SourceEnds(node.logins())));
             return waking(sourceEnds.get().read(link, partitions, copies));
         }
 

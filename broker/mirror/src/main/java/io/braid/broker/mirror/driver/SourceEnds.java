@@ -4,6 +4,7 @@ import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
@@ -40,7 +41,12 @@ final class SourceEnds implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("braid-mirror-promotion", true));
 
+    private final PermittedLogins logins;
     private Optional<SourceLeaders> leaders = Optional.empty();
+
+    SourceEnds(PermittedLogins logins) {
+        this.logins = logins;
+    }
 
     /** Implements {@link PromotionCalls#sourceEnds}. */
     CompletableFuture<List<SourceEnd>> read(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
@@ -50,7 +56,7 @@ final class SourceEnds implements AutoCloseable {
     private List<SourceEnd> readWithRetries(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
         if (leaders.filter(open -> open.serves(link)).isEmpty()) {
             disconnect();
-            leaders = Optional.of(new SourceLeaders(link));
+            leaders = Optional.of(new SourceLeaders(link, logins));
         }
         long startNs = System.nanoTime();
         while (true) {

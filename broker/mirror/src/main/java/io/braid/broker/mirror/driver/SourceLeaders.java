@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.driver;
 
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
@@ -40,10 +41,9 @@ final class SourceLeaders implements AutoCloseable {
     private MetadataResponseData metadata = new MetadataResponseData();
     private int nextAddress;
 
-    SourceLeaders(MirrorLink link) {
+    SourceLeaders(MirrorLink link, PermittedLogins logins) {
         source = link.source();
-        SourceSettings settings =
-                SourceSettings.of(source.bootstrapServers(), source.settings().reveal());
+        SourceSettings settings = logins.settingsOf(source);
         group = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("braid-mirror-ends", true), NioIoHandler.newFactory());
         try {

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.fetch;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.shard.ShardCopies;
 import io.braid.image.ClusterImage;
@@ -26,6 +27,7 @@ public final class Fetchers implements AutoCloseable {
             ShardCopies shards,
             TopicSettingsCache settings,
             SourceChanges.Factory feeds,
+            PermittedLogins logins,
             FetchLimits limits) {}
 
     private final Node node;

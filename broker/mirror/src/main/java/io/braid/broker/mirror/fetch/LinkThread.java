@@ -64,9 +64,7 @@ final class LinkThread {
             }
             if (fetcher == null && System.nanoTime() - startedNs >= RESTART_NS) {
                 startedNs = System.nanoTime();
-                SourceSettings settings = SourceSettings.of(
-                        link.source().bootstrapServers(),
-                        link.source().settings().reveal());
+                SourceSettings settings = node.logins().settingsOf(link.source());
                 SourceConnector connector = new SourceConnector(link.name(), settings, loop, largeResponses);
                 fetcher = new LinkFetcher(node, connector, totals, image, link);
             }

@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.AlterMirrorRequest.Properties;
@@ -33,9 +34,12 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final Executor background;
+    private final PermittedLogins logins;
     private final SourceProbe probe = new SourceProbe();
 
-    public AlterMirrorHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public AlterMirrorHandler(
+            MetadataSource metadata, Authorizer authorizer, Executor background, PermittedLogins logins) {
+        this.logins = logins;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.background = background;
@@ -147,7 +151,7 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
             Function<MirrorSource, MirrorChange> change) {
         SourceSettings settings;
         try {
-            settings = SourceSettings.of(servers, given.reveal());
+            settings = SourceSettings.of(servers, given.reveal(), logins);
         } catch (IllegalArgumentException e) {
             return rejected(Errors.INVALID_CONFIG, e.getMessage());
         }

@@ -3,7 +3,9 @@ package io.braid.broker.mirror.source;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -48,15 +50,34 @@ final class SourceLogin {
 
     private SourceLogin() {}
 
-    /** Throws an IllegalArgumentException unless the login is allowed. */
+    static Map<String, String> saslSettings(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .filter(entry -> entry.getKey().startsWith("sasl."))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().strip()));
+    }
+
+    /** Returns whether the settings use Kerberos or a plugin. See {@link PermittedLogins}. */
+    static boolean needsPermission(Map<String, String> sasl) {
+        return privilegedKey(sasl).isPresent();
+    }
+
+    /** Returns the setting that selects Kerberos or a plugin. */
+    static Optional<String> privilegedKey(Map<String, String> sasl) {
+        String mechanism = sasl.getOrDefault(MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM);
+        return MODULES.containsKey(mechanism)
+                ? sasl.keySet().stream()
+                        .filter(key -> key.endsWith(".class") && !sasl.get(key).equals(TOKEN_HANDLER))
+                        .sorted()
+                        .findFirst()
+                : Optional.of(MECHANISM + "=" + mechanism);
+    }
+
+    /** Throws an IllegalArgumentException unless a login that needs no permission is valid. */
     static void check(Map<String, String> settings) {
         String mechanism = settings.getOrDefault(MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM);
-        String module = MODULES.get(mechanism);
-        if (module == null) {
-            throw new IllegalArgumentException(MECHANISM + "=" + mechanism
-                    + " is not supported for links; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
-        }
-        Map<String, ?> options = options(settings.getOrDefault(JAAS, ""), module);
+
+        Map<String, ?> options = options(settings.getOrDefault(JAAS, ""), MODULES.get(mechanism));
         if (mechanism.equals(OAUTHBEARER)) {
             checkTokenSource(settings);
         } else if (settings.containsKey(HANDLER)) {

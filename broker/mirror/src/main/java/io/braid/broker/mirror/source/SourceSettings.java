@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.source;
 
+import io.braid.broker.config.SaslKeys;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * The addresses and client settings of a source cluster. Settings come from a request, so only keys on an allow list
- * reach Kafka's client classes: none of them names a file or loads a class. No message of this class contains a
+ * reach Kafka's client classes: none of them names a file or loads a class, except in {@link PermittedLogins}. No message of this class contains a
  * setting's secret. Immutable.
  */
 public final class SourceSettings {
@@ -60,11 +61,28 @@ public final class SourceSettings {
      * @throws IllegalArgumentException with a one-line message that names the key and the fix
      */
     public static SourceSettings of(String bootstrapServers, Map<String, String> settings) {
+        return of(bootstrapServers, settings, PermittedLogins.NONE);
+    }
+
+    /** Like {@link #of(String, Map)}, but also accepts all settings of a permitted login. */
+    public static SourceSettings of(String bootstrapServers, Map<String, String> settings, PermittedLogins logins) {
+        List<InetSocketAddress> servers = addresses(bootstrapServers);
+        SecurityProtocol protocol = protocol(settings);
+        boolean hasLogin = protocol == SecurityProtocol.SASL_SSL || protocol == SecurityProtocol.SASL_PLAINTEXT;
+        Map<String, String> sasl = SourceLogin.saslSettings(settings);
+        boolean permitted = hasLogin && logins.permits(servers, sasl);
+        if (hasLogin && !permitted && SourceLogin.needsPermission(sasl)) {
+            throw new IllegalArgumentException(SourceLogin.privilegedKey(sasl).orElseThrow()
+                    + " is not permitted for this source; use PLAIN, SCRAM or OAUTHBEARER,"
+                    + " or add a file with the same bootstrap.servers and sasl.* settings to "
+                    + SaslKeys.LINK_LOGINS.name() + " on every broker");
+        }
         SortedMap<String, String> accepted = new TreeMap<>();
         List<String> ignored = new ArrayList<>();
         new TreeMap<>(settings).forEach((key, value) -> {
             if (TLS_KEYS.contains(key)
                     || SourceLogin.KEYS.contains(key)
+                    || (permitted && sasl.containsKey(key))
                     || Set.of(PROTOCOL, CLIENT_ID, TIMEOUT).contains(key)) {
                 accepted.put(key, value.strip());
             } else if (key.startsWith("ssl.") || key.startsWith("sasl.") || key.startsWith("security.")) {
@@ -73,21 +91,21 @@ public final class SourceSettings {
                 ignored.add(key);
             }
         });
-        SecurityProtocol protocol = protocol(accepted);
+
         accepted.put(PROTOCOL, protocol.name);
         checkTypes(accepted);
         usePem(accepted, SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG);
         usePem(accepted, SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, SslConfigs.SSL_KEYSTORE_KEY_CONFIG);
-        if (protocol == SecurityProtocol.SASL_SSL || protocol == SecurityProtocol.SASL_PLAINTEXT) {
-            SourceLogin.check(accepted);
-        } else {
+        if (!hasLogin) {
             ignoreAll(SourceLogin.KEYS, accepted, ignored);
+        } else if (!permitted) {
+            SourceLogin.check(accepted);
         }
         if (protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT) {
             ignoreAll(TLS_KEYS, accepted, ignored);
         }
         ignored.sort(null);
-        return new SourceSettings(addresses(bootstrapServers), accepted, ignored);
+        return new SourceSettings(servers, accepted, ignored);
     }
 
     /** Returns the bootstrap servers, unresolved. */
@@ -160,7 +178,8 @@ public final class SourceSettings {
     }
 
     private static SecurityProtocol protocol(Map<String, String> settings) {
-        String name = settings.getOrDefault(PROTOCOL, SecurityProtocol.PLAINTEXT.name);
+        String name =
+                settings.getOrDefault(PROTOCOL, SecurityProtocol.PLAINTEXT.name).strip();
         try {
             return SecurityProtocol.forName(name);
         } catch (IllegalArgumentException e) {
@@ -214,7 +233,7 @@ public final class SourceSettings {
         }
     }
 
-    private static List<InetSocketAddress> addresses(String servers) {
+    static List<InetSocketAddress> addresses(String servers) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (String server : servers.split(",", -1)) {
             String address = server.strip();

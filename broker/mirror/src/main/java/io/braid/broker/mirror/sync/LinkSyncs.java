@@ -2,6 +2,7 @@ package io.braid.broker.mirror.sync;
 
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
@@ -55,13 +56,14 @@ public final class LinkSyncs {
     }
 
     /** Starts the synchronization of a link that this broker drives. */
-    public LinkSync start(MirrorLink link, SourceCatalog.Factory catalogs) {
+    public LinkSync start(MirrorLink link, SourceCatalog.Factory catalogs, PermittedLogins logins) {
         LocalLink local = new LocalLink(link.id(), metadata);
         return SyncThread.start(
                 link.name(),
                 new SyncRounds(
                         local,
                         catalogs,
+                        logins,
                         new TopicSync(local, discovery),
                         new OffsetSync(local, offsets),
                         new AccessSync(local, access)));

@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.sync;
 
 import io.braid.broker.mirror.source.AdminResponses;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -43,6 +44,7 @@ final class SyncRounds implements AutoCloseable {
 
     private final LocalLink local;
     private final SourceCatalog.Factory catalogs;
+    private final PermittedLogins logins;
     private final TopicSync topics;
     private final OffsetSync offsets;
     private final AccessSync access;
@@ -56,9 +58,15 @@ final class SyncRounds implements AutoCloseable {
     private volatile SyncStatus status = SyncStatus.STARTING;
 
     SyncRounds(
-            LocalLink local, SourceCatalog.Factory catalogs, TopicSync topics, OffsetSync offsets, AccessSync access) {
+            LocalLink local,
+            SourceCatalog.Factory catalogs,
+            PermittedLogins logins,
+            TopicSync topics,
+            OffsetSync offsets,
+            AccessSync access) {
         this.local = local;
         this.catalogs = catalogs;
+        this.logins = logins;
         this.topics = topics;
         this.offsets = offsets;
         this.access = access;
@@ -135,8 +143,7 @@ final class SyncRounds implements AutoCloseable {
         MirrorLink link = local.in(local.image());
         if (source == null || !isCurrent(link)) {
             disconnect();
-            SourceSettings settings = SourceSettings.of(
-                    link.source().bootstrapServers(), link.source().settings().reveal());
+            SourceSettings settings = logins.settingsOf(link.source());
             Admin admin = settings.newAdmin(link.name(), responses);
             try {
                 source = new Source(link.source(), link.prefixes(), admin, catalogs.open(link, settings, admin));

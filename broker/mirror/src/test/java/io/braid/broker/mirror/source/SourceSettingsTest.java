@@ -3,9 +3,13 @@ package io.braid.broker.mirror.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,5 +63,24 @@ class SourceSettingsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SourceSettings.of(address, Map.of()))
                 .withMessageContaining("HOST:PORT");
+    }
+
+    @Test
+    void nodePermitsOnlyTheLoginAndAddressesOfItsFile(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("source.properties"),
+                "\uFEFFbootstrap.servers=127.0.0.1:1, 127.0.0.1:2\r\nsasl.mechanism=CUSTOM \r\nsasl.client.callback.handler.class=a.B\r\n");
+        PermittedLogins logins = PermittedLogins.inFiles(List.of(file.toString()));
+        settings.remove("sasl.jaas.config");
+        settings.putAll(Map.of("sasl.mechanism", "CUSTOM", "sasl.client.callback.handler.class", "a.B"));
+        assertThat(SourceSettings.of("127.0.0.1:2", settings, logins).accepted())
+                .containsEntry("sasl.client.callback.handler.class", "a.B");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SourceSettings.of("127.0.0.1:2,127.0.0.1:3", settings, logins))
+                .withMessageContaining("mirror.login.files");
+        settings.put("sasl.login.class", "a.C");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SourceSettings.of("127.0.0.1:2", settings, logins))
+                .withMessageContaining("mirror.login.files");
     }
 }
