@@ -68,6 +68,16 @@ public abstract class InterceptingStore implements ObjectStore {
     }
 
     @Override
+    public void requireOwnership() throws StoreException {
+        delegate.requireOwnership();
+    }
+
+    @Override
+    public boolean allowsRefill() {
+        return delegate.allowsRefill();
+    }
+
+    @Override
     public void close() {
         delegate.close();
     }

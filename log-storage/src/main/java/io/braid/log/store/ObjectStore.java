@@ -60,6 +60,14 @@ public interface ObjectStore extends Closeable {
     /** Deletes any number of objects, and ignores those that do not exist. */
     void delete(Collection<String> keys) throws StoreException;
 
+    /** Throws if another copy of the cluster uses this store. A broker's store checks this before each change. */
+    default void requireOwnership() throws StoreException {}
+
+    /** Returns whether this is known to be the store of all brokers, so that an absent archive is lost rather than elsewhere. */
+    default boolean allowsRefill() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }
