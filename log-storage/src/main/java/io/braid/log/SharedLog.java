@@ -17,6 +17,7 @@ import io.braid.log.files.LogContext;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
 import io.braid.log.merge.LiveManifest;
 import io.braid.log.merge.MergeBudget;
@@ -241,6 +242,11 @@ public final class SharedLog implements AutoCloseable {
     public LogSnapshot snapshot() {
         return new LogSnapshot(
                 context.files(), pins, segments, manifest.current(), archive.forCopy(), nextLsn(), applier.commitLsn());
+    }
+
+    /** Returns a snapshot of the segments, indexes and tables. */
+    public CompactionView contents() {
+        return views.compaction();
     }
 
     /** Returns the flushed entries that recovery found missing, if any. The value is kept until the log is reopened. */

@@ -9,6 +9,7 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.log.salvage.MissingRange;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -86,6 +88,17 @@ final class ArchivedRecords {
     void deleteTopic(PartitionKey of) {
         shard.append(entries -> entries.addTopicDeleted(of.idMsb(), of.idLsb(), shard.epoch));
         model.keySet().removeIf(key -> key.idMsb() == of.idMsb() && key.idLsb() == of.idLsb());
+    }
+
+    /** Stops expecting a range of records, and returns their number. */
+    int forget(MissingRange range) {
+        Uuid topic = range.topicId();
+        Map<Long, Written> lost = model.get(new PartitionKey(
+                        topic.getMostSignificantBits(), topic.getLeastSignificantBits(), range.storedAs()))
+                .subMap(range.firstOffset(), true, range.lastOffset(), true);
+        int count = lost.size();
+        lost.clear();
+        return count;
     }
 
     void checkAll() throws IOException {

@@ -56,7 +56,8 @@ class ArchitectureTest {
             List.of("compact"),
             List.of("merge"),
             List.of("recovery", "copy", "archive"),
-            List.of("inspect", ""));
+            List.of("inspect", ""),
+            List.of("salvage"));
 
     /** The packages of log-storage that other modules must not use. */
     private static final String[] LOG_INTERNALS = {

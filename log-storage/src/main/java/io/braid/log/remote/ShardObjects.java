@@ -38,7 +38,7 @@ public final class ShardObjects {
         void writeTo(FileChannel file) throws IOException;
     }
 
-    private record FileContent(Path file, long size) implements ObjectStore.Content {
+    record FileContent(Path file, long size) implements ObjectStore.Content {
         @Override
         public InputStream open() throws IOException {
             return new FileInputStream(file.toFile());

@@ -1,0 +1,258 @@
+package io.braid.log.salvage;
+
+import io.braid.log.SharedLog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.disk.FileStep;
+import io.braid.log.disk.SegmentStore;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.index.BatchLocation;
+import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentIndex;
+import io.braid.log.index.SegmentInfo;
+import io.braid.log.merge.CompactionView;
+import io.braid.log.remote.DamagedObject;
+import io.braid.log.remote.ObjectFormat;
+import io.braid.log.remote.RemoteStorage;
+import io.braid.log.remote.SegmentData;
+import io.braid.log.remote.StoredObject;
+import io.braid.log.rows.RowCursor;
+import io.braid.log.sorted.SegmentManifest;
+import io.braid.log.sorted.SortedFile;
+import io.braid.log.sorted.SortedWriter;
+import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.CopyState;
+import io.braid.log.table.EpochTable;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+
+/**
+ * Writes the objects that replace damaged ones, in catalog order. An empty batch ends each lost range, which keeps the
+ * partition's chain of segments connected and moves consumers past the range. Lost abort markers are written again, because
+ * consumers would otherwise skip their producers' later transactions. Owned by one thread; blocks.
+ */
+final class Replacements implements AutoCloseable {
+    private final CompactionView log;
+    private final EpochTable epochs;
+    private final TableReader partitions;
+    private final Path directory;
+    private final RemoteStorage target;
+    private final int shard;
+    private final List<CatalogEntry> entries = new ArrayList<>();
+    private final List<MissingRange> missing = new ArrayList<>();
+
+    /** The indexes of the objects that the log was opened without, to which later replacements link. */
+    private final List<SegmentIndex> filled = new ArrayList<>();
+
+    Replacements(SharedLog log, Path directory, RemoteStorage target, int shard) throws IOException {
+        this.log = log.contents();
+        this.epochs = log.epochs();
+        this.partitions = log.tableSnapshot().reader();
+        this.directory = directory;
+        this.target = target;
+        this.shard = shard;
+    }
+
+    List<CatalogEntry> entries() {
+        return entries;
+    }
+
+    List<MissingRange> missing() {
+        return missing;
+    }
+
+    /** Replaces an object whose index is intact, and keeps the batches of its intact blocks. */
+    void rewrite(CatalogEntry entry, DamagedObject object) throws IOException {
+        Path path = target.scratchFile("blocks");
+        SegmentIndex index = older(entry.info().firstSegment()).orElseThrow();
+        try (FileChannel file = FileChannel.open(
+                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            BitSet holes = object.downloadBlocks(directory, file);
+            try (SortedWriter writer = writer(entry, intactControls(path))) {
+                index.forEach(partition -> {
+                    copy(index, partition, file, holes, writer);
+                    return true;
+                });
+                upload(entry, object, writer.complete(entry.info(), entry.run(), this::older));
+            }
+        } finally {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    private static List<ByteBuffer> intactControls(Path path) throws IOException {
+        try (SortedFile file = SortedFile.open(SegmentStore.LOCAL, path, CatalogEntry.SHARED)) {
+            return file.controls().stream()
+                    .filter(control ->
+                            EntryHeader.plausible(control, 0) && EntryHeader.verifyCrc(control, 0, new CRC32C()))
+                    .toList();
+        }
+    }
+
+    private void copy(SegmentIndex index, DirectoryEntry partition, FileChannel file, BitSet holes, SortedWriter writer)
+            throws IOException {
+        PartitionKey key = new PartitionKey(partition.topicIdMsb(), partition.topicIdLsb(), partition.partition());
+        PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+        long liveFrom = liveFrom(state, index.info());
+        writer.begin(key, partition.previousSegment(), state == null ? CopyState.NONE : state.copy());
+        index.forEachBatch(new RowCursor(), partition, (row, lsn, baseOffset, offsets, position, size) -> {
+            if (holes.get(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + size - 1) + 1)
+                    .isEmpty()) {
+                ByteBuffer batch = ByteBuffer.allocate(size);
+                SegmentData.FILE.read(file, batch, position);
+                writer.add(lsn, batch.flip());
+            } else {
+                BatchLocation lost = index.batch(row);
+                report(state, Math.max(liveFrom, baseOffset), lost.lastOffset());
+                AbortedRanges aborted = state == null ? AbortedRanges.NONE : state.aborted();
+                writer.add(
+                        lsn,
+                        placeholders(
+                                        aborted,
+                                        lost.lastOffset(),
+                                        lost.lastOffset(),
+                                        lost.leaderEpoch(),
+                                        lost.maxTimestamp())
+                                .get(0));
+            }
+        });
+    }
+
+    /** Replaces an object whose index is lost. A compacted one gets no replacement, which would hide older runs. */
+    void fill(CatalogEntry entry, DamagedObject object, SortedMap<PartitionKey, Gaps.Gap> gaps) throws IOException {
+        SegmentInfo info = entry.info();
+        try (SortedWriter writer = writer(entry, List.of())) {
+            for (var gap : gaps.entrySet()) {
+                PartitionKey key = gap.getKey();
+                PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+                Gaps.Before before = gap.getValue().before();
+                long first = Math.max(liveFrom(state, info), before.endOffset());
+                long last = gap.getValue().endOffset() - 1;
+                report(state, first, last);
+                if (first <= last && !entry.isCompacted()) {
+                    int epoch = Math.max(
+                            before.leaderEpoch(),
+                            key.partition() < PartitionKey.FIRST_MOVED ? epochs.epochAt(info.firstLsn()) : 0);
+                    writer.begin(key, before.segment(), state.copy());
+                    for (ByteBuffer batch : placeholders(state.aborted(), first, last, epoch, before.timestampMs())) {
+                        writer.add(Math.min(info.firstLsn() + writer.batches(), info.endLsn() - 1), batch);
+                    }
+                }
+            }
+            if (writer.batches() > 0) {
+                SortedWriter.Written written = writer.complete(info, 0, this::older);
+                Path copy = Files.copy(written.file(), target.scratchFile("index-" + entry.name()));
+                filled.add(SegmentIndex.open(
+                        copy,
+                        SegmentStore.LOCAL.open(copy),
+                        written.info().endPosition(),
+                        written.indexBytes(),
+                        () -> {}));
+                upload(entry, object, written);
+            }
+        }
+    }
+
+    /** Returns the abort markers of an inclusive range, and a batch for its last offset. */
+    private static List<ByteBuffer> placeholders(
+            AbortedRanges aborted, long first, long last, int epoch, long timestampMs) {
+        SortedMap<Long, ByteBuffer> batches = new TreeMap<>();
+        ByteBuffer empty = ByteBuffer.allocate(BatchHeader.SIZE);
+        BatchHeader.write(empty, 0, BatchHeader.SIZE, last, epoch, last, timestampMs, timestampMs, 0);
+        batches.put(last, empty);
+        for (int i = 0; i < aborted.size() && aborted.lastOffset(i) <= last; i++) {
+            long offset = aborted.lastOffset(i);
+            if (offset >= first) {
+                batches.put(
+                        offset,
+                        MemoryRecords.withEndTransactionMarker(
+                                        offset,
+                                        timestampMs,
+                                        epoch,
+                                        aborted.producerId(i),
+                                        (short) 0,
+                                        new EndTransactionMarker(ControlRecordType.ABORT, 0))
+                                .buffer());
+            }
+        }
+        return List.copyOf(batches.values());
+    }
+
+    /** Returns the offset below which a partition's batches in a segment were dead anyway. */
+    private long liveFrom(PartitionState state, SegmentInfo segment) throws IOException {
+        if (state == null) {
+            return Long.MAX_VALUE;
+        }
+        boolean compacted = segment.firstSegment() >= SegmentManifest.FIRST_COMPACTED;
+        return Math.max(
+                state.logStartOffset(), compacted ? 0 : log.index().of(state).compactedEnd());
+    }
+
+    private void report(PartitionState state, long first, long last) {
+        if (first > last) {
+            return;
+        }
+        MissingRange previous = missing.isEmpty() ? null : missing.get(missing.size() - 1);
+        boolean adjacent = previous != null
+                && previous.topicId().equals(state.topicId())
+                && previous.storedAs() == state.partition()
+                && previous.lastOffset() + 1 == first;
+        long from = adjacent ? missing.remove(missing.size() - 1).firstOffset() : first;
+        missing.add(new MissingRange(state.topicId(), state.partition(), from, last));
+    }
+
+    private SortedWriter writer(CatalogEntry entry, List<ByteBuffer> controls) throws IOException {
+        return new SortedWriter(
+                target.scratchFile("replacement"),
+                entry.info().firstSegment(),
+                CatalogEntry.SHARED,
+                controls,
+                true,
+                FileStep.NONE);
+    }
+
+    private void upload(CatalogEntry entry, DamagedObject object, SortedWriter.Written written) throws IOException {
+        StoredObject stored = object.replace(
+                written.file(),
+                written.info().endPosition(),
+                Math.toIntExact(written.indexBytes()),
+                target.store(),
+                target.keys(shard));
+        entries.add(new CatalogEntry(stored, written.info(), entry.run(), entry.deadSinceMs(), entry.replaceByMs()));
+    }
+
+    private Optional<SegmentIndex> older(int ordinal) throws IOException {
+        for (SegmentIndex index : filled) {
+            if (index.info().firstSegment() <= ordinal
+                    && ordinal <= index.info().lastSegment()) {
+                return Optional.of(index);
+            }
+        }
+        return log.segments().find(ordinal);
+    }
+
+    @Override
+    public void close() throws IOException {
+        partitions.close();
+        for (SegmentIndex index : filled) {
+            index.close();
+        }
+    }
+}
