@@ -335,3 +335,30 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has missed at least two restore points.'
           runbook: docs/guides/troubleshoot.md#braidbackupoverdue
+
+      - alert: BraidBackupFails
+        expr: braid_backup_failing > 0
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot create an intact restore point.'
+          runbook: docs/guides/troubleshoot.md#braidbackupfails
+
+      - alert: BraidRecordsOnlyInBackup
+        expr: braid_backup_loss_holds > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The cluster of {{ $labels.instance }} has lost records that a restore point still has.'
+          runbook: docs/guides/troubleshoot.md#braidrecordsonlyinbackup
+
+      - alert: BraidRetentionPaused
+        expr: braid_retention_paused > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The cluster of {{ $labels.instance }} has not resumed retention after a restore.'
+          runbook: docs/guides/troubleshoot.md#braidretentionpaused

@@ -75,6 +75,9 @@ public final class MetadataVersion {
     /** From this level on, unused shards move to other brokers when pinned shard ids are scarce or a broker is removed. */
     public static final short SHARD_REUSE = 15;
 
+    /** From this level on, restore points can be held, leaders compare their logs with them, and topics can pause retention. */
+    public static final short BACKUP_HOLDS = 15;
+
     /** From this level on, a consumer group can divide the topics of a pattern by the hash of their names. */
     public static final short PATTERN_SLOTS = 15;
 

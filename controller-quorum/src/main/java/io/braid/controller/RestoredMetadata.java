@@ -7,9 +7,11 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
+import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
@@ -64,6 +66,15 @@ public final class RestoredMetadata {
                     link.with(link.source(), link.prefixes(), link.bytesPerSecond(), true)));
         }
         return new MetadataState(source.apply(version, records), RequestTable.EMPTY);
+    }
+
+    /** Returns the source's metadata with a {@link RetentionPause} for the entire cluster. */
+    public static ClusterImage withRetentionPaused(ClusterImage source) {
+        Configs settings = Configs.of(Map.of(RetentionPause.CLUSTER_KEY, "true"))
+                .over(Configs.of(source.config(ClusterImage.BROKER_RESOURCE, "")));
+        return source.apply(
+                source.version() + 1,
+                List.of(new MetadataRecord.ConfigsChanged(ClusterImage.BROKER_RESOURCE, "", settings)));
     }
 
     /** A pool with too few brokers keeps its target replication factor, and grows when more brokers join. */

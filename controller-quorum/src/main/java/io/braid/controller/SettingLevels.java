@@ -1,5 +1,6 @@
 package io.braid.controller;
 
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import java.util.Set;
 
@@ -20,6 +21,9 @@ final class SettingLevels {
     static short since(String key, String value) {
         if (key.equals(TopicImage.VIEW_OF)) {
             return MetadataVersion.PREFIXES;
+        }
+        if (key.equals(RetentionPause.TOPIC_KEY)) {
+            return MetadataVersion.BACKUP_HOLDS;
         }
         if (TIERING.contains(key) && Boolean.parseBoolean(value.trim())) {
             return MetadataVersion.ARCHIVE;

@@ -4,10 +4,12 @@ import static io.braid.broker.operator.ShardStorage.max;
 import static io.braid.broker.operator.ShardStorage.sum;
 
 import io.braid.broker.archive.backup.BackupStatus;
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.status.LocalStorage;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.ArchiveMetrics;
 import io.braid.broker.operator.ShardStorage;
+import io.braid.image.RetentionPause;
 import io.braid.log.remote.BlockCache;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
@@ -47,6 +49,12 @@ final class ArchiveSampler {
         List<ShardStorage> led =
                 replicas.stream().filter(one -> local.leads(one.shard())).toList();
         BackupStatus backup = local.backups().get();
+        metrics.reportBackups(
+                backup.scheduling() && backup.failing(),
+                backup.scheduling()
+                        ? backup.holds().stream().filter(Hold::isForLoss).count()
+                        : 0,
+                backup.scheduling() && RetentionPause.coversAny(local.metadata().image()));
         long backupMs = backup.lastSuccessMs() < 0 ? startedMs : backup.lastSuccessMs();
         metrics.report(
                 new ArchiveMetrics.Led(

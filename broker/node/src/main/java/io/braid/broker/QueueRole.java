@@ -26,6 +26,7 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.share.QueueStateTopic;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.SharedBudget;
 import java.util.concurrent.Executor;
@@ -115,7 +116,7 @@ final class QueueRole implements AutoCloseable {
 
     private Retention retention(TopicImage topic) {
         TopicSettings settings = settingsOf(topic);
-        return settings.delete()
+        return settings.delete() && !RetentionPause.covers(node.metadata().image(), topic)
                 ? new Retention(settings.retentionMs(), settings.retentionBytes(), settings.compact())
                 : new Retention(-1, -1, settings.compact());
     }

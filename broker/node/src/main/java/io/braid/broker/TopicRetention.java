@@ -4,6 +4,7 @@ import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
@@ -109,7 +110,7 @@ final class TopicRetention implements RetentionPolicy {
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
         // The log start offsets of a mirrored topic follow its source, and queues bound their own logs.
-        return found.delete() && !topic.isMirrored() && !topic.isQueueState()
+        return found.delete() && !topic.isMirrored() && !topic.isQueueState() && !RetentionPause.covers(image, topic)
                 ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes())
                 : Retention.UNLIMITED;
     }

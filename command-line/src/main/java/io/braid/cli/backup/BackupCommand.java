@@ -1,5 +1,6 @@
 package io.braid.cli.backup;
 
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
@@ -20,12 +21,13 @@ import java.util.OptionalInt;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code braid backup} command group. */
 @Command(
         name = "backup",
-        description = "Create, list and verify restore points in the object store.",
+        description = "Create, list, verify, hold and copy restore points in the object store.",
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false)
 public final class BackupCommand {
@@ -38,16 +40,23 @@ public final class BackupCommand {
         return new CommandLine(new BackupCommand())
                 .addSubcommand(new Create(console))
                 .addSubcommand(new ListPoints(console))
-                .addSubcommand(new Verify(console));
+                .addSubcommand(new Verify(console))
+                .addSubcommand(new HoldCommand.Add(console))
+                .addSubcommand(new HoldCommand.Release(console))
+                .addSubcommand(new CopyCommand(console));
     }
 
     private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId)
             throws IOException, InterruptedException {
-        return client.sendOnce(new BackupRequest(api, pointId), BackupResponse.class, MAX_WAIT)
-                .points();
+        return request(client, new BackupRequest(api, pointId));
     }
 
-    private static Map<String, Object> fields(BackupResponse.Point point) {
+    static List<BackupResponse.Point> request(OperatorClient client, BackupRequest request)
+            throws IOException, InterruptedException {
+        return client.sendOnce(request, BackupResponse.class, MAX_WAIT).points();
+    }
+
+    static Map<String, Object> fields(BackupResponse.Point point) {
         Map<String, Object> fields = new LinkedHashMap<>(Fields.of(
                 "point",
                 point.id(),
@@ -59,21 +68,44 @@ public final class BackupCommand {
                 point.bytes() < 0
                         ? Fields.of("status", "unreadable")
                         : Fields.of("topics", point.topics(), "bytes", point.bytes()));
+        BackupResponse.Marks marks = point.marks();
+        if (marks.damaged()) {
+            fields.putIfAbsent("status", "damaged");
+        }
+        if (!marks.holds().isEmpty()) {
+            fields.put("holds", marks.holds());
+            fields.put(
+                    "heldUntil",
+                    marks.heldUntilMs() == Hold.FOREVER
+                            ? "released"
+                            : Instant.ofEpochMilli(marks.heldUntilMs()).toString());
+        }
         return fields;
     }
 
     @Command(
             name = "create",
-            description = "Create a restore point, and wait until it is complete. --timeout limits only connecting.",
+            description = "Create a restore point, and verify it. --timeout limits only connecting.",
             sortOptions = false)
     private static final class Create extends OperatorCommand {
+        @Option(
+                names = "--quick",
+                description =
+                        "Check only that the archived objects exist, as for periodic points, instead of downloading them.")
+        private boolean quick;
+
         Create(Console console) {
             super(console);
         }
 
         @Override
         protected int run(OperatorClient client) throws IOException, InterruptedException {
-            print(fields(request(client, OperatorApis.CREATE_BACKUP, "").get(0)));
+            BackupResponse.Point point =
+                    request(client, OperatorApis.CREATE_BACKUP, "").get(0);
+            if (!quick) {
+                request(client, OperatorApis.VERIFY_BACKUP, point.id());
+            }
+            print(fields(point));
             return ExitCode.DONE;
         }
     }
@@ -135,7 +167,7 @@ public final class BackupCommand {
             }
             return OptionalInt.of(source.call(console, null, (config, points) -> {
                 RestorePoint point = points.find(pointId);
-                point.verify(points.store(), ClusterImage.EMPTY);
+                point.verify(points.store(), ClusterImage.EMPTY).requireNone();
                 show(point.summary());
             }));
         }

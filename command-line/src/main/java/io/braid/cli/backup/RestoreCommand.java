@@ -8,6 +8,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
+import io.braid.image.RetentionPause;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
 import java.util.Locale;
@@ -50,6 +51,17 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "The node ids of all new brokers, the same on all nodes. Optional for a standalone node.")
     private String brokers;
 
+    @Option(
+            names = "--partial",
+            description = "Continue without corrupt or missing objects, and list the missing offsets.")
+    private boolean partial;
+
+    @Option(
+            names = "--resume-retention",
+            description =
+                    "Let the new cluster delete expired records immediately, instead of pausing retention. The same on all nodes.")
+    private boolean resumeRetention;
+
     private final Console console;
     private long reportedNs = System.nanoTime(); // guarded by this
 
@@ -70,9 +82,20 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         SortedMap<Integer, String> racks = brokers(config);
         try (ObjectStore target = ObjectStores.open(config.remoteStorage())) {
-            RestorePlan plan = new NodeRestore(config, points, target, this::report).run(point, clusterId, racks);
+            RestorePlan plan = new NodeRestore(
+                            config,
+                            points,
+                            target,
+                            new NodeRestore.Options(!resumeRetention, partial, console::line),
+                            this::report)
+                    .run(point, clusterId, racks);
             console.line("restored node=" + config.node().nodeId() + " cluster=" + plan.clusterId() + " point="
                     + plan.point().name());
+            if (plan.pausesRetention()) {
+                console.err()
+                        .println("Retention is paused. When you have the records that you need, run "
+                                + RetentionPause.RESUME_COMMAND);
+            }
         }
     }
 

@@ -77,7 +77,7 @@ final class SourceOptions {
         if (config == null) {
             return ExitCode.USAGE;
         }
-        try (ObjectStore store = ObjectStores.open(sourceSettings(config), from)) {
+        try (ObjectStore store = ObjectStores.open(withS3Keys(config, sourceFile), from)) {
             work.run(config, new RestorePoints(store, cluster));
             return ExitCode.DONE;
         } catch (IOException e) {
@@ -85,16 +85,16 @@ final class SourceOptions {
         }
     }
 
-    /** Inherits no S3 keys if there is a source file, so that the node's credentials are not used with another server. */
-    private RemoteStorageSettings sourceSettings(NodeConfig config) {
-        if (sourceFile == null) {
+    /** Inherits no S3 keys if there is a file, so that the node's credentials are not used with another server. */
+    static RemoteStorageSettings withS3Keys(NodeConfig config, Path file) {
+        if (file == null) {
             return config.remoteStorage();
         }
-        Map<String, String> keys = new LinkedHashMap<>(Profiles.read(sourceFile));
+        Map<String, String> keys = new LinkedHashMap<>(Profiles.read(file));
         keys.keySet().removeIf(key -> !key.startsWith(S3_PREFIX) && !key.startsWith("config.providers"));
         if (keys.keySet().stream().noneMatch(key -> key.startsWith(S3_PREFIX))) {
             throw CliException.usage(
-                    sourceFile + " has no remote.storage.s3 keys; set at least " + RemoteStorageKeys.S3_REGION);
+                    file + " has no remote.storage.s3 keys; set at least " + RemoteStorageKeys.S3_REGION);
         }
         keys.put(
                 RemoteStorageKeys.REQUEST_TIMEOUT_MS.name(),
@@ -102,7 +102,7 @@ final class SourceOptions {
         try {
             return new NodeConfigSources().settings(keys).parse().remoteStorage();
         } catch (ConfigException e) {
-            throw CliException.usage(sourceFile + ": " + e.getMessage());
+            throw CliException.usage(file + ": " + e.getMessage());
         }
     }
 
@@ -110,10 +110,14 @@ final class SourceOptions {
         if (url == null) {
             throw CliException.usage("specify --from with the remote.storage.url of the cluster that made the backup");
         }
+        return parseUrl("--from", url);
+    }
+
+    static StoreUrl parseUrl(String option, String url) {
         try {
             return StoreUrl.parse(url);
         } catch (IllegalArgumentException e) {
-            throw CliException.usage("--from " + e.getMessage());
+            throw CliException.usage(option + " " + e.getMessage());
         }
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Works with a stored restore point whose cluster no longer exists. Topic t has 100 archived records and 10 others. */
@@ -85,6 +86,49 @@ class StoredPointTest {
             Files.delete(object);
         }
         assertThat(failure(verify)).containsAnyOf("does not exist", "has no restore point");
+    }
+
+    @ParameterizedTest
+    @CsvSource({".catalog, true, '', 110", ".segment, true, 0-99, 10", "/shard-, false, 100-end, 100"})
+    void partialRestoreListsTheMissingOffsets(String part, boolean deleted, String offsets, int records)
+            throws Exception {
+        flip(part);
+        if (deleted) {
+            for (Path object : objects(source, part)) {
+                Files.delete(object);
+            }
+        }
+        assertThat(failure(restore("node"))).contains("--partial");
+
+        assertThat(braid(restore("node") + " --partial").lines().filter(line -> line.startsWith("missing")))
+                .isEqualTo(offsets.isEmpty() ? List.of() : List.of("missing topic=t partition=0 offsets=" + offsets));
+
+        try (TestNode node = start("node");
+                var producer = node.producer()) {
+            assertThat(BackupSupport.read(node, "t", 0)).hasSize(records);
+            producer.send(BackupSupport.record("t", 0, "next")).get();
+            braid(node, "storage upload");
+            BackupSupport.create(node);
+            assertThat(BackupSupport.read(node, "t", 0)).hasSize(records + 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".point", "/metadata.", "/shard-", ".catalog", ".segment"})
+    void copyReportsDamageAndHealsIt(String part) throws IOException {
+        String copy = "backup copy --from file://" + source + " --to file://" + target;
+        String verify = "backup verify --from file://" + target;
+        flip(part);
+        assertThat(failure(copy)).contains(part);
+        assertThat(failure(copy)).contains(part);
+        flip(part);
+        braid(copy);
+        braid(verify);
+
+        source = target;
+        flip(part);
+        braid(copy + " --verify");
+        braid(verify);
     }
 
     @Test

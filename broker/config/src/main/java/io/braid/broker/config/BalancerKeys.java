@@ -9,7 +9,6 @@ import io.braid.controller.balance.BalancerSettings;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The keys of the automatic balancer, which the active controller reads. */
 public final class BalancerKeys {
@@ -95,18 +94,6 @@ public final class BalancerKeys {
                 DISK_LIMIT,
                 MAX_COPIES,
                 COPY_RATE);
-    }
-
-    /** Rejects a dynamic value for a single broker, which would have no effect. */
-    static Optional<ConfigProblem> checkClusterWide(Map<String, String> ofBroker) {
-        return all().stream()
-                .map(ConfigKey::name)
-                .filter(ofBroker::containsKey)
-                .findFirst()
-                .map(name -> new ConfigProblem(
-                        name,
-                        ofBroker.get(name),
-                        "applies to the entire cluster; set it as the default for all brokers"));
     }
 
     /** Returns a controller's static values, overridden by the cluster's dynamic defaults. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** This broker's configuration: the static values, overridden by dynamic values from AlterConfigs. Immutable. */
 public final class BrokerConfigs {
@@ -115,7 +116,18 @@ public final class BrokerConfigs {
                         TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS,
                         TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS,
                         key -> effective(key, dynamic))
-                .or(() -> BalancerKeys.checkClusterWide(dynamic.broker()));
+                .or(() -> checkClusterWide(dynamic.broker()));
+    }
+
+    private static Optional<ConfigProblem> checkClusterWide(Map<String, String> ofBroker) {
+        return Stream.concat(BalancerKeys.all().stream(), Stream.of(RemoteStorageKeys.LOG_RETENTION_PAUSED))
+                .map(ConfigKey::name)
+                .filter(ofBroker::containsKey)
+                .findFirst()
+                .map(name -> new ConfigProblem(
+                        name,
+                        ofBroker.get(name),
+                        "applies to the entire cluster; set it as the default for all brokers"));
     }
 
     /** Returns the effective values of all keys. */

@@ -305,6 +305,11 @@ final class NodeConfigChecks {
                 && ProxyUrl.parse(proxy).isEmpty()) {
             reject(RemoteStorageKeys.S3_PROXY, "must be " + ProxyUrl.FORMAT + " or " + ProxyUrl.NONE);
         }
+        if (values.get(RemoteStorageKeys.LOG_RETENTION_PAUSED)) {
+            reject(
+                    RemoteStorageKeys.LOG_RETENTION_PAUSED,
+                    "applies to the entire cluster; set it with braid brokers alter --all");
+        }
         if (settings.backupIntervalMs() == 0) {
             reject(RemoteStorageKeys.BACKUP_INTERVAL_MS, "must be -1 or at least 1");
         }
@@ -312,7 +317,8 @@ final class NodeConfigChecks {
         if (settings.eraseDeadlineMs() <= keptMs) {
             reject(
                     RemoteStorageKeys.ERASE_DEADLINE_MS,
-                    "must exceed backup.retention.ms plus remote.storage.delete.grace.ms, which keep deleted records for "
+                    "must exceed backup.retention.ms, backup.keep.daily and backup.keep.weekly plus"
+                            + " remote.storage.delete.grace.ms, which keep deleted records for "
                             + keptMs + " ms");
         }
     }

@@ -8,6 +8,7 @@ import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.secret;
 
+import io.braid.image.RetentionPause;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
@@ -134,7 +135,7 @@ public final class RemoteStorageKeys {
             "604800000",
             "ms",
             "The time within which the records of a deleted topic are erased from the object store. It must exceed"
-                    + " backup.retention.ms plus remote.storage.delete.grace.ms.");
+                    + " the longest retention of restore points plus remote.storage.delete.grace.ms.");
     public static final ConfigKey<Long> BACKUP_INTERVAL_MS = key(
             "backup.interval.ms",
             longInteger(-1, MAX_MS),
@@ -147,6 +148,26 @@ public final class RemoteStorageKeys {
             "86400000",
             "ms",
             "The time for which a restore point and its objects are kept.");
+    static final ConfigKey<Integer> BACKUP_KEEP_DAILY = key(
+            "backup.keep.daily",
+            integer(0, 3660),
+            "0",
+            "days",
+            "The time for which the first restore point of each UTC day is kept.");
+    static final ConfigKey<Integer> BACKUP_KEEP_WEEKLY = key(
+            "backup.keep.weekly",
+            integer(0, 1040),
+            "0",
+            "weeks",
+            "The time for which the first restore point of each week, from Monday in UTC, is kept.");
+    static final ConfigKey<Boolean> LOG_RETENTION_PAUSED = key(
+                    RetentionPause.CLUSTER_KEY,
+                    bool(),
+                    "false",
+                    "",
+                    "Whether retention, compaction and the expiry of offsets are [paused](../guides/backup.md#retention-after-a-restore)."
+                            + " Can only be set dynamically, for all brokers.")
+            .atRunTime();
     public static final ConfigKey<Integer> REQUEST_DELAY_MS = key(
             "remote.storage.testing.delay.ms",
             integer(0, 60_000),
@@ -208,6 +229,9 @@ public final class RemoteStorageKeys {
                 ERASE_DEADLINE_MS,
                 BACKUP_INTERVAL_MS,
                 BACKUP_RETENTION_MS,
+                BACKUP_KEEP_DAILY,
+                BACKUP_KEEP_WEEKLY,
+                LOG_RETENTION_PAUSED,
                 LOG_REMOTE_STORAGE_ENABLE,
                 LOG_LOCAL_RETENTION_MS,
                 LOG_LOCAL_RETENTION_BYTES,

@@ -23,7 +23,7 @@ public record RemoteStorageSettings(
         long deleteGraceMs,
         long eraseDeadlineMs,
         long backupIntervalMs,
-        long backupRetentionMs,
+        PointRetention pointRetention,
         int requestDelayMs) {
 
     /**
@@ -76,8 +76,13 @@ public record RemoteStorageSettings(
                 v.get(RemoteStorageKeys.DELETE_GRACE_MS),
                 v.get(RemoteStorageKeys.ERASE_DEADLINE_MS),
                 v.get(RemoteStorageKeys.BACKUP_INTERVAL_MS),
-                v.get(RemoteStorageKeys.BACKUP_RETENTION_MS),
+                PointRetention.of(v),
                 v.get(RemoteStorageKeys.REQUEST_DELAY_MS));
+    }
+
+    /** Returns the longest retention of restore points, which delays erasure. */
+    public long backupRetentionMs() {
+        return pointRetention.longestMs();
     }
 
     private static String encryptionHeader(String setting) {

@@ -121,7 +121,12 @@ public final class TopicConfigs {
             if (!view && TopicKeys.VIEW_KEYS.contains(key)) {
                 continue;
             }
-            ConfigEntry entry = ConfigEntry.of(key, key.equals(TopicKeys.VIEW_OF), synonyms(key, own, rules, dynamic));
+            List<Synonym> synonyms = synonyms(key, own, rules, dynamic);
+            // Tools copy the listed keys to Kafka, which rejects this one.
+            if (key.equals(TopicKeys.RETENTION_PAUSED) && synonyms.get(0).source() == ConfigSource.DEFAULT) {
+                continue;
+            }
+            ConfigEntry entry = ConfigEntry.of(key, key.equals(TopicKeys.VIEW_OF), synonyms);
             entries.add(key.brokerKey().isPresent() ? entry : entry.withoutDefault());
         }
         return entries;

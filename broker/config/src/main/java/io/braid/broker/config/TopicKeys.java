@@ -9,6 +9,7 @@ import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
 
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +53,12 @@ public final class TopicKeys {
                     "The partition size above which the oldest records are deleted. A negative value means no"
                             + " size limit. See also segment.bytes.")
             .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
+    public static final ConfigKey<Boolean> RETENTION_PAUSED = key(
+            RetentionPause.TOPIC_KEY,
+            bool(),
+            "false",
+            "",
+            "Whether retention and compaction are [paused](../guides/backup.md#retention-after-a-restore). Listed only where it is set.");
     public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
                     "delete.retention.ms",
                     longInteger(0, Long.MAX_VALUE),
@@ -226,6 +233,7 @@ public final class TopicKeys {
                     CLEANUP,
                     RETENTION_MS,
                     RETENTION_BYTES,
+                    RETENTION_PAUSED,
                     DELETE_RETENTION_MS,
                     MIN_COMPACTION_LAG_MS,
                     MAX_COMPACTION_LAG_MS,

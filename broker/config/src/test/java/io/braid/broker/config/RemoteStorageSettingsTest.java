@@ -47,6 +47,8 @@ class RemoteStorageSettingsTest {
         "remote.storage.s3.kms.key.id=k, requires remote.storage.s3.encryption",
         "remote.storage.s3.proxy=socks5://u:p@localhost, (hidden): must be http://",
         "backup.interval.ms=0, must be -1 or at least 1",
+        "backup.keep.weekly=1, remote.storage.erase.deadline.ms=604800000: must exceed",
+        "log.retention.paused=true, braid brokers alter --all",
         "backup.retention.ms=604200000, remote.storage.erase.deadline.ms=604800000: must exceed",
         "log.remote.storage.enable=true, set remote.storage.url",
         "remote.log.storage.system.enable=true, set remote.storage.url",

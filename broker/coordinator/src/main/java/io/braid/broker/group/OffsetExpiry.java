@@ -1,6 +1,7 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.KeySweep;
+import io.braid.image.RetentionPause;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -164,6 +165,7 @@ final class OffsetExpiry implements PageScans.Visitor {
                 ? isPastRetention(group, offset.commitMs(), context.nowMs())
                 : isPastExpiry(group, offset.expireMs(), context.nowMs());
         return old
+                && !RetentionPause.coversCluster(context.image())
                 && !context.state().pending().has(groupId, topic, topicId, partition)
                 && (group == null || !group.isSubscribedTo(topicId, topic));
     }

@@ -7,6 +7,10 @@ import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsRequest.Offset;
 import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.image.ClusterImage;
+import io.braid.image.RetentionPause;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -96,6 +100,29 @@ class CopyOffsetsTest {
         assertThat(driver.log).hasSize(records);
         assertThat(fetch().committedOffset()).isEqualTo(700);
         assertThat(fetch().metadata()).isEmpty();
+    }
+
+    private void pauseRetention(String value) {
+        driver.controller.apply(new Command.AlterConfigs(
+                List.of(new ConfigChange(
+                        ClusterImage.BROKER_RESOURCE,
+                        "",
+                        false,
+                        List.of(ConfigChange.Operation.set(RetentionPause.CLUSTER_KEY, value)))),
+                false));
+    }
+
+    @Test
+    void offsetOutlivesItsRetentionWhileThatIsPaused() {
+
+        copy(0, 700, "");
+        pauseRetention("true");
+        driver.advance(2 * driver.config.offsetsRetentionMs());
+        assertThat(driver.committed("g", "t", 0)).isEqualTo(700);
+
+        pauseRetention("false");
+        driver.advance(driver.config.offsetsRetentionMs() / 2);
+        assertThat(driver.committed("g", "t", 0)).isNegative();
     }
 
     @Test

@@ -65,6 +65,12 @@ public final class ArchiveMetrics {
         set(Metric.BACKUP_AGE_SECONDS, backupAgeMs / 1000);
     }
 
+    public void reportBackups(boolean failing, long lossHolds, boolean retentionPaused) {
+        set(Metric.BACKUP_FAILING, failing ? 1 : 0);
+        set(Metric.BACKUP_LOSS_HOLDS, lossHolds);
+        set(Metric.RETENTION_PAUSED, retentionPaused ? 1 : 0);
+    }
+
     private void set(Metric metric, long value) {
         if (values.put(metric, value) == null) {
             meters.gauge(metric, () -> values.get(metric));

@@ -4,6 +4,7 @@ import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicLimits;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -399,6 +400,28 @@ public final class HealthChecks {
                         broker,
                         "no restore point has been created for " + count(age / 60) + " minutes",
                         "find the cause with braid backup create");
+            }
+            if (meters.sum(Metric.BACKUP_FAILING) > 0) {
+                report(
+                        Alert.BACKUP_FAILS,
+                        broker,
+                        "the last restore point has failed or is damaged",
+                        "find the cause with braid backup create");
+            }
+            if (meters.sum(Metric.BACKUP_LOSS_HOLDS) > 0) {
+                report(
+                        Alert.RECORDS_ONLY_IN_BACKUP,
+                        "cluster",
+                        "a shard has lost records that a restore point still has",
+                        "restore them from the point that braid backup list shows with a lost-after hold, then release the hold");
+            }
+            if (meters.sum(Metric.RETENTION_PAUSED) > 0) {
+                report(
+                        Alert.RETENTION_PAUSED,
+                        "cluster",
+                        "retention and compaction are paused after a restore, so the data keeps growing",
+                        "run " + RetentionPause.RESUME_COMMAND + ", or delete " + RetentionPause.TOPIC_KEY
+                                + " from the restored topics");
             }
         }
 

@@ -613,6 +613,21 @@ enum Metric {
             "braid.archive.cache.hits", Kind.COUNTER, "reads", "The number of block reads that the disk cache served."),
     ARCHIVE_CACHE_MISSES(
             "braid.archive.cache.misses", Kind.COUNTER, "reads", "The number of block reads that needed a download."),
+    BACKUP_FAILING(
+            "braid.backup.failing",
+            Kind.GAUGE,
+            "",
+            "1 if the last attempt to create a restore point failed, or the newest point is damaged. 0 unless this broker schedules backups."),
+    BACKUP_LOSS_HOLDS(
+            "braid.backup.loss.holds",
+            Kind.GAUGE,
+            "",
+            "The restore points that are held because the cluster has lost their records. 0 unless this broker schedules backups."),
+    RETENTION_PAUSED(
+            "braid.retention.paused",
+            Kind.GAUGE,
+            "",
+            "1 if retention is paused for the cluster or a topic. 0 unless this broker schedules backups."),
     BACKUP_AGE_SECONDS(
             "braid.backup.age.seconds",
             Kind.GAUGE,

@@ -38,6 +38,7 @@ final class VendorRequests {
             Map.entry(OperatorApis.CREATE_BACKUP, "string:after"),
             Map.entry(OperatorApis.LIST_BACKUPS, "string:after"),
             Map.entry(OperatorApis.VERIFY_BACKUP, "string:after"),
+            Map.entry(OperatorApis.HOLD_BACKUP, "string:after string:group int64:version"),
             Map.entry(OperatorApis.REDRIVE_QUEUES, "string:group string:topic"),
             Map.entry(OperatorApis.DESCRIBE_MIRRORS, "string:prefix varint:from varint:count"),
             Map.entry(OperatorApis.MIRROR_TOPICS, "string:link string:prefix boolean:prefixed string:after"),

@@ -108,6 +108,9 @@ class HealthChecksTest {
                 use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
             case "BraidErasureOverdue" -> meters.gauge(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, () -> 3601);
             case "BraidBackupOverdue" -> use(Metric.BACKUP_AGE_SECONDS, 801, Metric.BACKUP_INTERVAL_SECONDS);
+            case "BraidBackupFails" -> meters.gauge(Metric.BACKUP_FAILING, () -> 1);
+            case "BraidRecordsOnlyInBackup" -> meters.gauge(Metric.BACKUP_LOSS_HOLDS, () -> 1);
+            case "BraidRetentionPaused" -> meters.gauge(Metric.RETENTION_PAUSED, () -> 1);
             case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
             case "BraidMirrorStopped" -> meters.gauge(Metric.MIRROR_STOPPED, () -> 1, "east");
             case "BraidInternalErrors" ->

@@ -41,6 +41,7 @@ class MetricsPageTest {
     private static void useEverything(NodeMetrics metrics) {
         metrics.queues().onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE))));
         metrics.archive().watchRequests(StoreOperation.PUT, () -> 1, () -> 1, () -> 1, () -> 1);
+        metrics.archive().reportBackups(true, 1, true);
         metrics.archive().watchCache(() -> 1, () -> 1, () -> 1);
         metrics.archive().intervals(1, 1);
         metrics.archive().report(new ArchiveMetrics.Led(1, 1, 1, 1, 1, 1, 1, 1), 1, 1, 1);

@@ -708,6 +708,7 @@ final class AccessRows {
         add(OperatorApis.CREATE_BACKUP, names -> new BackupRequest(OperatorApis.CREATE_BACKUP, ""), cluster(ALTER));
         add(OperatorApis.LIST_BACKUPS, names -> new BackupRequest(OperatorApis.LIST_BACKUPS, ""), cluster(DESCRIBE));
         add(OperatorApis.VERIFY_BACKUP, names -> new BackupRequest(OperatorApis.VERIFY_BACKUP, ""), cluster(ALTER));
+        add(OperatorApis.HOLD_BACKUP, names -> new BackupRequest("", "audit", 1), cluster(ALTER));
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.DESCRIBE_BALANCER, names -> new DescribeBalancerRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_MOVES, names -> new DescribeMovesRequest(""), cluster(DESCRIBE));

@@ -37,6 +37,9 @@ public enum Alert {
     UPLOAD_LAGS("BraidUploadLags", false),
     ERASURE_OVERDUE("BraidErasureOverdue", false),
     BACKUP_OVERDUE("BraidBackupOverdue", false),
+    BACKUP_FAILS("BraidBackupFails", true),
+    RECORDS_ONLY_IN_BACKUP("BraidRecordsOnlyInBackup", true),
+    RETENTION_PAUSED("BraidRetentionPaused", false),
     FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;

@@ -28,6 +28,7 @@ public final class OperatorApis {
     public static final short CREATE_BACKUP = 10_100;
     public static final short LIST_BACKUPS = 10_101;
     public static final short VERIFY_BACKUP = 10_102;
+    public static final short HOLD_BACKUP = 10_104;
 
     /** The same API as on the controller listener, restricted to operator commands. The broker forwards it. */
     public static final short SUBMIT_COMMAND = VendorApis.SUBMIT_COMMAND;
@@ -128,6 +129,13 @@ public final class OperatorApis {
                         () -> new BackupRequest(VERIFY_BACKUP, ""),
                         () -> new BackupResponse(VERIFY_BACKUP, List.of()),
                         "VerifyBackup")
+                .vendor(
+                        HOLD_BACKUP,
+                        v0,
+                        v0,
+                        () -> new BackupRequest(HOLD_BACKUP, ""),
+                        () -> new BackupResponse(HOLD_BACKUP, List.of()),
+                        "HoldBackup")
                 .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
                 .build();
     }

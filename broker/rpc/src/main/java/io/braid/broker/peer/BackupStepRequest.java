@@ -18,7 +18,11 @@ public final class BackupStepRequest extends ReplicationMessage {
         /** Pins the archives and stores the snapshots. */
         UPLOAD,
         /** Discards the snapshots after a failure. */
-        ABANDON
+        ABANDON,
+        /** Returns the histories of the logs, outside an attempt. From {@code metadata.version} 15. */
+        HISTORY,
+        /** Lists the points again, because the sender has changed them. From {@code metadata.version} 15. */
+        REFRESH
     }
 
     /** A shard, and the epoch in which the receiver must lead it. */

@@ -27,7 +27,7 @@ public final class BackupStepResponse extends ReplicationMessage {
         return problem;
     }
 
-    /** Returns the list of uploaded shards, encoded as in a restore point. */
+    /** Returns the list of uploaded shards, encoded as in a restore point, or the list of histories. */
     public byte[] uploaded() {
         return uploaded;
     }

@@ -44,6 +44,7 @@ public final class ChangeAudit implements RequestHandler {
             OperatorApis.ALTER_MIRROR,
             OperatorApis.REDRIVE_QUEUES,
             OperatorApis.CREATE_BACKUP,
+            OperatorApis.HOLD_BACKUP,
             PageApis.DELETE_TOPICS);
 
     private final RequestHandler next;

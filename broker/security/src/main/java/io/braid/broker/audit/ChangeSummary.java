@@ -152,6 +152,10 @@ final class ChangeSummary {
         if (request instanceof StorageRequest) {
             return "all shards";
         }
+        if (request instanceof BackupRequest backup && !backup.hold().isEmpty()) {
+            return String.format(
+                    "%s %.64s", backup.untilMs() == BackupRequest.RELEASE ? "release" : "hold", backup.hold());
+        }
         return request instanceof BackupRequest ? "restore point" : ofSettings(request);
     }
 

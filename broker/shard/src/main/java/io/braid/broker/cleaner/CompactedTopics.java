@@ -5,6 +5,7 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.Original;
@@ -79,7 +80,7 @@ public final class CompactedTopics implements CompactionPolicy {
     @Override
     public Optional<TopicCompaction> of(Uuid topic) {
         return image.topic(topic)
-                .filter(found -> !found.internal() && !isBeingCopied(found))
+                .filter(found -> !found.internal() && !isBeingCopied(found) && !RetentionPause.covers(image, found))
                 .map(found -> settings.of(image, found))
                 .filter(TopicSettings::compact)
                 .map(TopicSettings::compaction);

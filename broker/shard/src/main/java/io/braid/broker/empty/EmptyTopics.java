@@ -18,6 +18,7 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.PrefixRules;
+import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
@@ -168,6 +169,7 @@ public final class EmptyTopics implements AutoCloseable {
         return topic.internal()
                         || topic.isView()
                         || topic.isMirrored()
+                        || RetentionPause.covers(image, topic)
                         || topic.relocations().activeCount() > 0
                 ? Long.MAX_VALUE
                 : retentionMs(image.settings(topic));

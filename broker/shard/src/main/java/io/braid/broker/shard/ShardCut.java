@@ -23,12 +23,30 @@ public final class ShardCut implements AutoCloseable {
     private final ShardHost host;
     private final int leaderEpoch;
     private final LogSnapshot snapshot;
+    private final LogHistory.End end;
     private boolean held = true; // Owned by the shard thread.
 
     private ShardCut(ShardHost host) {
         this.host = host;
         this.leaderEpoch = host.leaderEpoch();
         this.snapshot = host.log().snapshot();
+        this.end = LogHistory.of(host.shardId(), host.log()).end();
+    }
+
+    /** Returns the history of a leader's log, without affecting the shard. */
+    public static CompletableFuture<LogHistory> history(Shards shards, int shardId, int leaderEpoch) {
+        CompletableFuture<LogHistory> result = new CompletableFuture<>();
+        boolean submitted = shards.open().submit(shardId, (host, nowMs) -> {
+            if (host.leaderEpoch() == leaderEpoch) {
+                result.complete(LogHistory.of(shardId, host.log()));
+            } else {
+                fail(result, shardId, "is offline or changing its leader");
+            }
+        });
+        if (!submitted) {
+            fail(result, shardId, "is offline or overloaded");
+        }
+        return result;
     }
 
     /** Pauses the archive, and waits until {@link #take} would succeed. Does not hold commits. */
@@ -92,6 +110,10 @@ public final class ShardCut implements AutoCloseable {
 
     public int shardId() {
         return host.shardId();
+    }
+
+    public LogHistory.End end() {
+        return end;
     }
 
     public LogSnapshot snapshot() {

@@ -44,4 +44,13 @@ class CompactedTopicsTest {
         assertThat(CompactedTopics.following(() -> image, settings).get().compactsAny())
                 .isTrue();
     }
+
+    @Test
+    void pausedTopicIsNotCompacted() throws ConfigException {
+        TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
+        create(new Uuid(1, 1), Map.of("cleanup.policy", "compact", "retention.paused", "true"));
+
+        assertThat(CompactedTopics.following(() -> image, settings).get().of(new Uuid(1, 1)))
+                .isEmpty();
+    }
 }

@@ -1,18 +1,18 @@
 package io.braid.broker.archive.backup;
 
+import io.braid.broker.archive.point.Damage;
+import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.ShardBackup;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepRequest.Step;
-import io.braid.broker.peer.BackupStepResponse;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.EmptyPools;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import io.braid.image.Relocations;
@@ -20,19 +20,13 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
-import io.braid.protocol.message.ByteReader;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -42,66 +36,57 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class BackupAttempt {
     static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(30);
-    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(10);
-    private static final long POLL_MS = 500;
+    private static final int CHECK_THREADS = 4;
 
-    /** Sends a step to a broker, which may be this one. */
-    interface Leaders {
-        CompletableFuture<BackupStepResponse> send(int brokerId, BackupStepRequest request, Duration timeout);
-    }
+    /** A complete point. Damage to the archive does not prevent it, or one lost object would end all backups. */
+    record Created(RestorePoint point, Damage damage) {}
 
     private final int nodeId;
     private final MetadataSource metadata;
     private final ObjectStore store;
-    private final Leaders leaders;
+    private final PointLeaders leaders;
     private final ClusterImage before;
     private final PointId id;
-    private final Map<Integer, List<BackupStepRequest.Shard>> shardsByLeader = new TreeMap<>();
 
-    BackupAttempt(int nodeId, MetadataSource metadata, ObjectStore store, Leaders leaders) {
+    BackupAttempt(int nodeId, MetadataSource metadata, ObjectStore store, PointLeaders leaders) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.store = store;
         this.leaders = leaders;
-        this.before = metadata.image();
-        this.id = PointId.create(before.clusterId(), System.currentTimeMillis());
+        this.before = leaders.image();
+        this.id = leaders.id();
     }
 
-    RestorePoint run() throws IOException, InterruptedException {
-        // A restore creates these shards empty. If one gets a leader during the cut, the attempt fails.
-        Set<Integer> omitted = EmptyPools.offlineShards(before);
-        for (ShardImage shard : before.shards()) {
-            if (omitted.contains(shard.id())) {
-                continue;
-            }
-            if (shard.leader() == ShardImage.NO_LEADER) {
-                throw new IOException("shard " + shard.id() + " has no leader; see braid health");
-            }
-            shardsByLeader
-                    .computeIfAbsent(shard.leader(), leader -> new ArrayList<>())
-                    .add(new BackupStepRequest.Shard(shard.id(), shard.leaderEpoch()));
+    Created run() throws IOException, InterruptedException {
+        Optional<ShardImage> leaderless = leaders.leaderless();
+        if (leaderless.isPresent()) {
+            throw new IOException("shard " + leaderless.get().id() + " has no leader; see braid health");
         }
+        PointIndex index = PointIndex.list(store, id.clusterId());
+        Set<String> suspects = Damage.suspects(store, index);
+        // A later loss changes a leader epoch, which fails the cut.
+        LostRecords.hold(store, index, leaders);
         // Commits are held only if the brokers and the store have just responded.
-        perform(Step.CHECK, STEP_TIMEOUT);
+        leaders.perform(Step.CHECK, PointLeaders.STEP_TIMEOUT);
         store.put(id.startedKey(), ObjectStore.Content.of(new byte[0]));
         try {
             ClusterImage atCut = metadata.image();
-            perform(Step.CUT, STEP_TIMEOUT);
-            perform(Step.RELEASE, STEP_TIMEOUT);
+            leaders.perform(Step.CUT, PointLeaders.STEP_TIMEOUT);
+            leaders.perform(Step.RELEASE, PointLeaders.STEP_TIMEOUT);
             ClusterImage after = currentImage();
             requireUnchanged(after);
             requireSameCopies(atCut, after);
-            List<ShardBackup> shards = new ArrayList<>();
-            for (BackupStepResponse response : perform(Step.UPLOAD, UPLOAD_TIMEOUT)) {
-                shards.addAll(new ByteReader(response.uploaded()).readList(ShardBackup::read));
-            }
+            List<ShardBackup> shards = leaders.collect(Step.UPLOAD, UPLOAD_TIMEOUT, ShardBackup::read);
             shards.sort(Comparator.comparingInt(ShardBackup::shardId));
             requireStored(shards);
-            return RestorePoint.upload(store, id, after, shards);
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            for (int broker : shardsByLeader.keySet()) {
-                var unused = send(broker, Step.ABANDON, STEP_TIMEOUT);
+            Damage damage = new Damage(store, id);
+            Parallel.forEach(CHECK_THREADS, shards, shard -> damage.checkArchive(shard, suspects::contains));
+            if (!damage.isEmpty()) {
+                damage.save();
             }
+            return new Created(RestorePoint.upload(store, id, after, shards), damage);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            leaders.abandon();
             throw e;
         }
     }
@@ -176,41 +161,6 @@ final class BackupAttempt {
                     StoreException.Kind.MISCONFIGURED,
                     missing + " uploaded objects are not in " + store + "; " + RemoteStorageKeys.URL
                             + " must name the same store on all brokers");
-        }
-    }
-
-    private List<BackupStepResponse> perform(Step step, Duration timeout) throws IOException, InterruptedException {
-        Map<Integer, CompletableFuture<BackupStepResponse>> pending = new TreeMap<>();
-        shardsByLeader.keySet().forEach(broker -> pending.put(broker, send(broker, step, timeout)));
-        List<BackupStepResponse> responses = new ArrayList<>();
-        for (var entry : pending.entrySet()) {
-            BackupStepResponse response = await(entry.getKey(), entry.getValue());
-            if (!response.problem().isEmpty()) {
-                throw new IOException("broker " + entry.getKey() + ": " + response.problem());
-            }
-            responses.add(response);
-        }
-        return responses;
-    }
-
-    private CompletableFuture<BackupStepResponse> send(int broker, Step step, Duration timeout) {
-        return leaders.send(
-                broker, new BackupStepRequest(id.clusterId(), id.name(), step, shardsByLeader.get(broker)), timeout);
-    }
-
-    /** Watches the metadata as well, because a host that loses power closes no connection. */
-    private BackupStepResponse await(int broker, CompletableFuture<BackupStepResponse> response)
-            throws InterruptedException {
-        while (true) {
-            try {
-                return response.get(POLL_MS, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException e) {
-                return new BackupStepResponse(Backups.reason(e));
-            } catch (TimeoutException e) {
-                if (metadata.image().broker(broker).map(BrokerImage::fenced).orElse(true)) {
-                    return new BackupStepResponse("the broker has stopped");
-                }
-            }
         }
     }
 }

@@ -1,12 +1,15 @@
 package io.braid.broker.archive.backup;
 
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,57 +18,59 @@ import java.util.Set;
  * Deletes expired restore points and the leftovers of failed attempts, without reading any object. The archive's
  * sweeper then deletes the objects that are no longer pinned. A run can be interrupted, repeated, or overlap with
  * another run or with a backup.
- *
- * @param keepsNewest whether the newest complete point stays until another replaces it
  */
-record BackupExpiry(ObjectStore store, String clusterId, long retentionMs, boolean keepsNewest) {
+record BackupExpiry(ObjectStore store, String clusterId, ExpiryRules rules) {
     /** The age at which an attempt can no longer complete. */
     static final long FAILED_AFTER_MS = 2 * BackupAttempt.UPLOAD_TIMEOUT.toMillis();
 
-    /** Returns the remaining complete points. */
-    List<PointId> run(List<Integer> shardIds, long nowMs) throws StoreException {
-        Map<PointId, Boolean> index = index();
-        Set<PointId> expired = new HashSet<>();
-        index.forEach((id, complete) -> {
-            if (nowMs - id.timeMs() > (complete ? retentionMs : FAILED_AFTER_MS)) {
-                expired.add(id);
-            }
-        });
-        if (keepsNewest) {
-            index.keySet().stream()
-                    .filter(index::get)
-                    .max(Comparator.comparing(PointId::name))
-                    .ifPresent(expired::remove);
-        }
+    void run(Collection<Integer> shardIds, long nowMs) throws StoreException {
+        deleteRemains(shardIds, retire(nowMs));
+    }
+
+    /** Makes the expired points incomplete, and returns them with the failed attempts. See {@link Holds#hold} for the markers. */
+    Set<PointId> retire(long nowMs) throws StoreException {
+        PointIndex index = PointIndex.list(store, clusterId);
+        Set<PointId> expired = rules.expired(index, nowMs);
         if (!expired.isEmpty()) {
-            store.delete(expired.stream().map(PointId::pointKey).toList());
-            deleteUnowned(shardIds, expired);
-            store.delete(expired.stream().map(PointId::startedKey).toList());
+            for (PointId id : expired) {
+                if (index.has(id.pointKey())) {
+                    PointIndex.mark(store, id.expiringKey());
+                }
+            }
+            index = PointIndex.list(store, clusterId);
+            expired.retainAll(rules.expired(index, nowMs));
         }
-        return index.keySet().stream()
-                .filter(id -> index.get(id) && !expired.contains(id))
-                .toList();
+        List<String> keys = new ArrayList<>();
+        index.points().stream()
+                .map(id -> expired.contains(id) ? id.pointKey() : id.expiringKey())
+                .filter(index::has)
+                .forEach(keys::add);
+        index.holds().stream()
+                .filter(hold -> hold.untilMs() <= nowMs)
+                .map(Hold::key)
+                .forEach(keys::add);
+        if (!keys.isEmpty()) {
+            store.delete(keys);
+        }
+        return expired;
     }
 
-    /** Returns every attempt, and whether it is complete. */
-    private Map<PointId, Boolean> index() throws StoreException {
-        Map<PointId, Boolean> index = new HashMap<>();
-        store.list(PointId.indexPrefix(clusterId), object -> PointId.ofIndexKey(object.key())
-                .ifPresent(id -> index.merge(id, id.pointKey().equals(object.key()), Boolean::logicalOr)));
-        return index;
-    }
-
-    /** Also deletes objects whose delayed upload arrived after their attempt had expired. */
-    private void deleteUnowned(List<Integer> shardIds, Set<PointId> expired) throws StoreException {
+    /** Deletes the packs, pins and markers, and also objects whose delayed upload arrived after their attempt had expired. */
+    void deleteRemains(Collection<Integer> shardIds, Set<PointId> expired) throws StoreException {
+        if (expired.isEmpty()) {
+            return;
+        }
         Map<String, PointId> owners = new HashMap<>();
         addOwners(PointId.dataPrefix(clusterId), owners);
         for (int shardId : shardIds) {
             addOwners(new ShardKeys(clusterId, shardId).pins(), owners);
         }
         // An attempt enters the index before it writes anything else, so the index must be listed last.
-        Set<PointId> known = index().keySet();
+        PointIndex index = PointIndex.list(store, clusterId);
+        Set<PointId> known = Set.copyOf(index.all());
         owners.values().removeIf(owner -> known.contains(owner) && !expired.contains(owner));
         store.delete(owners.keySet());
+        store.delete(expired.stream().flatMap(id -> index.keysOf(id).stream()).toList());
     }
 
     private void addOwners(String prefix, Map<String, PointId> owners) throws StoreException {

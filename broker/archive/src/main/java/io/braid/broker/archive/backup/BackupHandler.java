@@ -1,10 +1,12 @@
 package io.braid.broker.archive.backup;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
+import io.braid.broker.operator.OperatorApis;
 import io.braid.controller.MetadataVersion;
 import java.io.IOException;
 import java.util.List;
@@ -14,12 +16,12 @@ import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles CreateBackup, ListBackups or VerifyBackup, on a thread that may wait for the store. */
+/** Handles CreateBackup, ListBackups, VerifyBackup or HoldBackup, on a thread that may wait for the store. */
 record BackupHandler(Backups.Node node, AclOperation permission, Executor thread, Operation operation)
         implements RespondingHandler<BackupRequest, BackupResponse> {
     /** The blocking work of one API. */
     interface Operation {
-        List<BackupResponse.Point> run(String pointId) throws IOException, InterruptedException;
+        List<BackupResponse.Point> run(BackupRequest request) throws IOException, InterruptedException;
     }
 
     @Override
@@ -30,13 +32,30 @@ record BackupHandler(Backups.Node node, AclOperation permission, Executor thread
         if (node.store().isEmpty()) {
             return rejected(request, Errors.INVALID_REQUEST, Backups.NO_STORE);
         }
-        if (node.metadata().image().metadataVersion() < MetadataVersion.ARCHIVE) {
+        boolean hold = request.apiKey() == OperatorApis.HOLD_BACKUP;
+        short level = hold ? MetadataVersion.BACKUP_HOLDS : MetadataVersion.ARCHIVE;
+        if (node.metadata().image().metadataVersion() < level) {
             return rejected(
                     request,
                     Errors.INVALID_REQUEST,
-                    "backups require metadata.version " + MetadataVersion.ARCHIVE + "; run braid features upgrade");
+                    (hold ? "holds" : "backups") + " require metadata.version " + level
+                            + "; run braid features upgrade");
         }
-        if (!request.pointId().isEmpty() && PointId.parse("", request.pointId()).isEmpty()) {
+        if (hold && Hold.checkName(request.hold()).isPresent()) {
+            return rejected(
+                    request,
+                    Errors.INVALID_REQUEST,
+                    Hold.checkName(request.hold()).orElseThrow());
+        }
+        if (request.untilMs() != BackupRequest.RELEASE && request.untilMs() <= System.currentTimeMillis()) {
+            return rejected(
+                    request,
+                    Errors.INVALID_REQUEST,
+                    "the hold would end in the past; check the clock, or hold the point for longer");
+        }
+        if (!request.pointId().isEmpty()
+                && PointId.parse("", request.pointId()).isEmpty()
+                && Hold.checkName(request.pointId()).isPresent()) {
             return rejected(
                     request,
                     Errors.INVALID_REQUEST,
@@ -52,7 +71,7 @@ record BackupHandler(Backups.Node node, AclOperation permission, Executor thread
 
     private BackupResponse run(BackupRequest request) {
         try {
-            return new BackupResponse(request.apiKey(), operation.run(request.pointId()));
+            return new BackupResponse(request.apiKey(), operation.run(request));
         } catch (IOException e) {
             return new BackupResponse(request.apiKey(), Errors.KAFKA_STORAGE_ERROR, Backups.reason(e));
         } catch (InterruptedException e) {

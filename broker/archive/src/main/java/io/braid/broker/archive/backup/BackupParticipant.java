@@ -7,8 +7,10 @@ import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepResponse;
+import io.braid.broker.shard.LogHistory;
 import io.braid.broker.shard.ShardCut;
 import io.braid.broker.shard.ShardMoves;
+import io.braid.controller.MetadataVersion;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
@@ -23,6 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Performs the steps of a {@link BackupAttempt} for the shards that this broker leads. Thread-safe. */
 final class BackupParticipant implements AutoCloseable {
@@ -43,9 +47,12 @@ final class BackupParticipant implements AutoCloseable {
     }
 
     private final Backups.Node node;
+    private final Supplier<CompletableFuture<Void>> refresh;
     private final Map<PointId, Cuts> points = new ConcurrentHashMap<>();
 
-    BackupParticipant(Backups.Node node) {
+    /** @param refresh starts a new listing of the points */
+    BackupParticipant(Backups.Node node, Supplier<CompletableFuture<Void>> refresh) {
+        this.refresh = refresh;
         this.node = node;
     }
 
@@ -82,6 +89,12 @@ final class BackupParticipant implements AutoCloseable {
                         ? discarded()
                         : Futures.all(cuts.shards())
                                 .thenApplyAsync(shards -> upload(id, cuts, shards), Parallel::start);
+            case HISTORY ->
+                Futures.all(request.shards().stream()
+                                .map(shard -> ShardCut.history(node.shards(), shard.id(), shard.leaderEpoch()))
+                                .toList())
+                        .thenApply(histories -> listing(histories, LogHistory::write));
+            case REFRESH -> refresh.get().thenApply(done -> new BackupStepResponse());
             case ABANDON -> {
                 request.shards().forEach(shard -> node.shards().moves(shard.id(), ShardMoves::yieldToBackup));
                 if (cuts != null) {
@@ -108,12 +121,18 @@ final class BackupParticipant implements AutoCloseable {
 
     private BackupStepResponse upload(PointId id, Cuts cuts, List<ShardCut> shards) {
         ObjectStore store = node.store().orElseThrow();
+        boolean storesEnds = node.metadata().image().metadataVersion() >= MetadataVersion.BACKUP_HOLDS;
         Queue<ShardBackup> uploaded = new ConcurrentLinkedQueue<>();
         try {
             Parallel.forEach(PIN_THREADS, shards, shard -> pin(store, id, cuts, shard));
             Parallel.forEach(UPLOAD_THREADS, shards, shard -> {
                 try (shard) {
-                    uploaded.add(ShardBackup.upload(store, id, shard.shardId(), shard.snapshot()));
+                    uploaded.add(ShardBackup.upload(
+                            store,
+                            id,
+                            shard.shardId(),
+                            shard.snapshot(),
+                            storesEnds ? Optional.of(shard.end()) : Optional.empty()));
                 }
             });
         } catch (IOException e) {
@@ -121,8 +140,12 @@ final class BackupParticipant implements AutoCloseable {
         } finally {
             discard(id);
         }
+        return listing(List.copyOf(uploaded), ShardBackup::write);
+    }
+
+    private static <T> BackupStepResponse listing(List<T> items, BiConsumer<ByteWriter, T> writer) {
         ByteWriter out = new ByteWriter();
-        out.writeList(List.copyOf(uploaded), ShardBackup::write);
+        out.writeList(items, writer);
         return new BackupStepResponse(out.toByteArray());
     }
 

@@ -1,12 +1,15 @@
 package io.braid.broker.archive.backup;
 
 import io.braid.broker.archive.point.PointId;
-import java.util.List;
+import io.braid.broker.archive.point.PointIndex;
 
 /** Decides when the next periodic point and the next expiry are due, and records their outcomes. Thread-safe. */
 final class BackupSchedule {
     /** The longest wait for the first point, for a retry, and between two expiry runs. */
     private static final long MAX_WAIT_MS = 300_000;
+
+    /** The shortest time between the expiry runs that elections cause. */
+    private static final long MIN_WAIT_MS = 3000;
 
     private final long intervalMs;
     private final long expiryIntervalMs;
@@ -16,7 +19,11 @@ final class BackupSchedule {
     private long failedMs = -1;
     private String createFailure = "";
     private String expiryFailure = "";
-    private int points;
+    private PointIndex index = PointIndex.EMPTY;
+    private long expiredMs;
+
+    /** The sum of the leader epochs at the last comparison of the logs with the newest point. */
+    private long comparedEpochs;
 
     /** Creates a schedule, which has no periodic points if the interval is negative. */
     BackupSchedule(long intervalMs, long retentionMs, long nowMs) {
@@ -29,14 +36,26 @@ final class BackupSchedule {
         return intervalMs >= 0 && nowMs >= createNotBeforeMs && (newestMs < 0 || nowMs >= newestMs + intervalMs);
     }
 
-    synchronized boolean isExpiryDue(long nowMs) {
-        return nowMs >= nextExpiryMs;
+    /** An election can lose records, so it causes an early run. */
+    synchronized boolean isExpiryDue(long leaderEpochs, long nowMs) {
+        return nowMs >= nextExpiryMs
+                || (leaderEpochs != comparedEpochs && expiryFailure.isEmpty() && nowMs >= expiredMs + MIN_WAIT_MS);
+    }
+
+    synchronized void onCompared(long leaderEpochs) {
+        comparedEpochs = leaderEpochs;
+    }
+
+    /** Skips the wait after the start if there is no point yet. */
+    synchronized void hastenFirstPoint() {
+        if (newestMs < 0 && failedMs < 0) {
+            createNotBeforeMs = 0;
+        }
     }
 
     synchronized void onCreated(PointId id) {
         newestMs = id.timeMs();
         createFailure = "";
-        points++;
     }
 
     synchronized void onCreateFailed(String reason, long nowMs) {
@@ -46,8 +65,8 @@ final class BackupSchedule {
     }
 
     /** Learns of other brokers' points too. One from a clock that was ahead must not postpone the next point. */
-    synchronized void onExpired(List<PointId> remaining, long nowMs) {
-        long listedMs = remaining.stream()
+    synchronized void onListed(PointIndex listed, long nowMs) {
+        long listedMs = listed.points().stream()
                 .mapToLong(PointId::timeMs)
                 .filter(ms -> ms <= nowMs)
                 .max()
@@ -56,7 +75,11 @@ final class BackupSchedule {
         if (newestMs > failedMs) {
             createFailure = "";
         }
-        points = remaining.size();
+        index = listed;
+    }
+
+    synchronized void onExpired(long nowMs) {
+        expiredMs = nowMs;
         expiryFailure = "";
         nextExpiryMs = nowMs + expiryIntervalMs;
     }
@@ -68,7 +91,20 @@ final class BackupSchedule {
     }
 
     synchronized BackupStatus status(boolean scheduling) {
+        String failure = !createFailure.isEmpty()
+                ? createFailure
+                : index.newest().stream()
+                        .filter(id -> index.has(id.damagedKey()))
+                        .map(id -> "the newest restore point is damaged; run braid backup verify")
+                        .findFirst()
+                        .orElse("");
         return new BackupStatus(
-                scheduling, newestMs, failedMs, createFailure.isEmpty() ? expiryFailure : createFailure, points);
+                scheduling,
+                newestMs,
+                failedMs,
+                failure.isEmpty() ? expiryFailure : failure,
+                index.points().size(),
+                !failure.isEmpty(),
+                index.holds());
     }
 }

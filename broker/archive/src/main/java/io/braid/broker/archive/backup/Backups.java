@@ -1,13 +1,18 @@
 package io.braid.broker.archive.backup;
 
 import io.braid.broker.access.Authorizer;
+import io.braid.broker.archive.point.Damage;
+import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.config.PointRetention;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.operator.BackupRequest;
+import io.braid.broker.operator.BackupResponse;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepResponse;
@@ -16,8 +21,10 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.MetadataVersion;
+import io.braid.controller.RestoredMetadata;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.Api;
@@ -80,24 +87,71 @@ public final class Backups implements AutoCloseable {
 
     public Backups(Node node) {
         this.node = node;
-        this.participant = new BackupParticipant(node);
+        this.participant = new BackupParticipant(
+                node, () -> CompletableFuture.completedFuture(null).thenRunAsync(this::refresh, lister));
         this.schedule = new BackupSchedule(
-                node.settings().backupIntervalMs(), node.settings().backupRetentionMs(), System.currentTimeMillis());
+                node.settings().backupIntervalMs(),
+                node.settings().pointRetention().allMs(),
+                System.currentTimeMillis());
     }
 
     /** Registers the operator APIs. A verification downloads the entire archive, so DESCRIBE does not suffice for it. */
     public void addTo(HandlerTable.Builder table) {
         table.vendor(
                 api(OperatorApis.CREATE_BACKUP),
-                new BackupHandler(node, AclOperation.ALTER, writer, id -> List.of(create().summary())));
+                new BackupHandler(node, AclOperation.ALTER, writer, request -> List.of(create().summary())));
         table.vendor(
                 api(OperatorApis.LIST_BACKUPS),
-                new BackupHandler(node, AclOperation.DESCRIBE, lister, id -> points().list()));
-        table.vendor(api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, AclOperation.ALTER, verifier, id -> {
-            RestorePoint point = points().find(id);
-            point.verify(store(), node.metadata().image());
-            return List.of(point.summary());
-        }));
+                new BackupHandler(node, AclOperation.DESCRIBE, lister, request -> points().list()));
+        table.vendor(
+                api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, AclOperation.ALTER, verifier, this::verify));
+        table.vendor(api(OperatorApis.HOLD_BACKUP), new BackupHandler(node, AclOperation.ALTER, lister, this::hold));
+    }
+
+    private List<BackupResponse.Point> verify(BackupRequest request) throws IOException, InterruptedException {
+        RestorePoint point = points().find(request.pointId());
+        Damage damage = point.verify(store(), node.metadata().image());
+        if (!damage.isEmpty() || points().index().has(point.id().damagedKey())) {
+            damage.save();
+            onChanged();
+        }
+        damage.requireNone();
+        return List.of(point.summary());
+    }
+
+    private List<BackupResponse.Point> hold(BackupRequest request) throws IOException, InterruptedException {
+        List<BackupResponse.Point> point = points().hold(request);
+        onChanged();
+        return point;
+    }
+
+    /** Updates the status here and on the scheduling broker, which reports it for the cluster. */
+    private void onChanged() throws InterruptedException {
+        refresh();
+        ClusterImage image = node.metadata().image();
+        int scheduler = schedulingBroker(image);
+        if (scheduler >= 0 && scheduler != node.nodeId() && image.metadataVersion() >= MetadataVersion.BACKUP_HOLDS) {
+            String anyPoint = PointId.create(image.clusterId(), 0).name();
+            try {
+                send(
+                                scheduler,
+                                new BackupStepRequest(
+                                        image.clusterId(), anyPoint, BackupStepRequest.Step.REFRESH, List.of()),
+                                PointLeaders.STEP_TIMEOUT)
+                        .get();
+            } catch (ExecutionException e) {
+                // That broker lists the points during its next expiry.
+            }
+        }
+    }
+
+    /** Synchronized, so that an older listing cannot replace a newer one. */
+    private synchronized void refresh() {
+        try {
+            schedule.onListed(points().index(), System.currentTimeMillis());
+        } catch (StoreException e) {
+            schedule.onExpiryFailed(reason(e), System.currentTimeMillis());
+        }
     }
 
     public void addTo(PeerHandlers handlers) {
@@ -125,18 +179,25 @@ public final class Backups implements AutoCloseable {
         ClusterImage image = node.metadata().image();
         return node.store().isPresent()
                 && image.metadataVersion() >= MetadataVersion.ARCHIVE
-                && image.brokers().stream()
-                                .filter(broker -> !broker.fenced())
-                                .mapToInt(BrokerImage::id)
-                                .min()
-                                .orElse(-1)
-                        == node.nodeId();
+                && schedulingBroker(image) == node.nodeId();
+    }
+
+    private static int schedulingBroker(ClusterImage image) {
+        return image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .mapToInt(BrokerImage::id)
+                .min()
+                .orElse(-1);
+    }
+
+    private static long leaderEpochs(ClusterImage image) {
+        return image.shards().stream().mapToLong(ShardImage::leaderEpoch).sum();
     }
 
     private void tick() {
         participant.discardAbandoned();
         long nowMs = System.currentTimeMillis();
-        boolean due = schedule.isExpiryDue(nowMs) || schedule.isPointDue(nowMs);
+        boolean due = schedule.isExpiryDue(leaderEpochs(node.metadata().image()), nowMs) || schedule.isPointDue(nowMs);
         if (due && isScheduling() && maintaining.compareAndSet(false, true)) {
             try {
                 writer.execute(this::maintain);
@@ -161,36 +222,70 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private void expire() {
-        ClusterImage image = node.metadata().image();
+    private void expire() throws InterruptedException {
+        PointLeaders leaders = new PointLeaders(node.metadata(), this::send);
+        ClusterImage image = leaders.image();
         long nowMs = System.currentTimeMillis();
         long intervalMs = node.settings().backupIntervalMs();
-        // If a newer point should exist by now, then backups are failing, and the last one is needed most.
-        boolean keepsNewest = intervalMs >= 0 && intervalMs <= node.settings().backupRetentionMs();
-        BackupExpiry expiry =
-                new BackupExpiry(store(), image.clusterId(), node.settings().backupRetentionMs(), keepsNewest);
+        PointRetention retention = node.settings().pointRetention();
         try {
+            boolean compared = compareLogs(leaders);
+            // If a newer point should exist by now, then backups are failing, and the last one is needed most.
+            boolean keepsNewest = !compared || (intervalMs >= 0 && intervalMs <= retention.allMs());
             List<Integer> shardIds = new ArrayList<>(removed.sweep(store(), image, nowMs));
             image.shards().forEach(shard -> shardIds.add(shard.id()));
-            schedule.onExpired(expiry.run(shardIds, nowMs), nowMs);
+            new BackupExpiry(store(), image.clusterId(), new ExpiryRules(retention, keepsNewest)).run(shardIds, nowMs);
+            schedule.onExpired(nowMs);
+            refresh();
+            // Unlike a new cluster, a restored one starts with data.
+            if (compared && RestoredMetadata.firstProducerId(image) > 0) {
+                schedule.hastenFirstPoint();
+            }
         } catch (StoreException | RuntimeException e) {
             LOG.warn("event=backup_expiry_failed reason=\"{}\"", reason(e));
             schedule.onExpiryFailed(reason(e), nowMs);
         }
     }
 
+    /** Returns whether all logs could be compared with the newest point. Otherwise it may be their only copy. */
+    private boolean compareLogs(PointLeaders leaders) throws StoreException, InterruptedException {
+        try {
+            LostRecords.hold(store(), points().index(), leaders);
+        } catch (StoreException e) {
+            throw e;
+        } catch (IOException e) {
+            return false;
+        }
+        schedule.onCompared(leaderEpochs(leaders.image()));
+        return leaders.leaderless().isEmpty();
+    }
+
     private RestorePoint create() throws IOException, InterruptedException {
+        BackupAttempt.Created created = attemptRepeatedly();
+        onChanged();
+        if (!created.damage().isEmpty()) {
+            LOG.warn("event=backup_damaged reason=\"{}\"", created.damage().describe());
+            throw new IOException(created.damage().describe()
+                    + "; braid storage status shows whether the replicas can repair the store");
+        }
+        return created.point();
+    }
+
+    private BackupAttempt.Created attemptRepeatedly() throws IOException, InterruptedException {
         long startedNs = System.nanoTime();
         for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs)) {
             try {
-                RestorePoint point = new BackupAttempt(node.nodeId(), node.metadata(), store(), this::send).run();
+                BackupAttempt.Created created = new BackupAttempt(
+                                node.nodeId(), node.metadata(), store(), new PointLeaders(node.metadata(), this::send))
+                        .run();
+                RestorePoint point = created.point();
                 schedule.onCreated(point.id());
                 LOG.info(
                         "event=backup_created point={} bytes={} ms={}",
                         point.id().name(),
                         point.summary().bytes(),
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
-                return point;
+                return created;
             } catch (IOException | RuntimeException e) {
                 // The store has already retried its request.
                 if (e instanceof StoreException || System.nanoTime() - startedNs > RETRY_TIME.toNanos()) {

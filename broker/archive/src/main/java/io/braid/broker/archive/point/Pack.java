@@ -42,14 +42,18 @@ public record Pack(List<Part> parts) {
 
     /** Returns the uncompressed content. */
     DataInputStream open(ObjectStore store, String key) throws IOException {
-        return new DataInputStream(new ZstdInputStreamNoFinalizer(new ChunkedInput(parts.size(), index -> {
-            Part part = parts.get(index);
-            byte[] bytes = store.get(key + "." + index, part.size());
-            if (bytes.length != part.size() || crc(bytes, bytes.length) != part.crc()) {
-                throw corrupt(key + "." + index);
-            }
-            return bytes;
-        })));
+        return new DataInputStream(
+                new ZstdInputStreamNoFinalizer(new ChunkedInput(parts.size(), index -> part(store, key, index))));
+    }
+
+    /** Downloads and verifies a part. */
+    byte[] part(ObjectStore store, String key, int index) throws StoreException {
+        Part part = parts.get(index);
+        byte[] bytes = store.get(key + "." + index, part.size());
+        if (bytes.length != part.size() || crc(bytes, bytes.length) != part.crc()) {
+            throw corrupt(key + "." + index);
+        }
+        return bytes;
     }
 
     long storedBytes() {

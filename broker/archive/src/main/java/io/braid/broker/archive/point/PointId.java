@@ -18,7 +18,7 @@ public record PointId(String clusterId, String name) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{6}");
-    private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/]+)\\.(?:point|started)");
+    private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/.]+)\\.[^/]+");
 
     public static PointId create(String clusterId, long nowMs) {
         return new PointId(
@@ -37,7 +37,7 @@ public record PointId(String clusterId, String name) {
         }
     }
 
-    /** Returns the id in a {@link #pointKey} or {@link #startedKey}, or empty for any other key. */
+    /** Returns the id in a key of the {@link PointIndex}, or empty for any other key. */
     public static Optional<PointId> ofIndexKey(String key) {
         Matcher match = INDEX_KEY.matcher(key);
         return match.matches() ? parse(match.group(1), match.group(2)) : Optional.empty();
@@ -60,12 +60,31 @@ public record PointId(String clusterId, String name) {
 
     /** Returns the key of the empty object that is written first and deleted last. */
     public String startedKey() {
-        return indexPrefix(clusterId) + name + ".started";
+        return indexKey("started");
     }
 
     /** Returns the key of the {@link RestorePoint}, which is written last and deleted first. */
     public String pointKey() {
-        return indexPrefix(clusterId) + name + ".point";
+        return indexKey("point");
+    }
+
+    /** Returns the key of the marker that precedes the deletion of the point. */
+    public String expiringKey() {
+        return indexKey("expiring");
+    }
+
+    /** Returns the key of the point's {@link Damage}. */
+    public String damagedKey() {
+        return indexKey("damaged");
+    }
+
+    /** Returns the key of the marker for a shard whose log no longer contains the point. */
+    public String lostKey(int shardId) {
+        return indexKey("lost." + shardId);
+    }
+
+    String indexKey(String suffix) {
+        return indexPrefix(clusterId) + name + "." + suffix;
     }
 
     String metadataPack() {

@@ -4,9 +4,6 @@ import io.braid.broker.operator.BackupResponse;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.SnapshotCodec;
 import io.braid.image.ClusterImage;
-import io.braid.log.catalog.Catalog;
-import io.braid.log.remote.ObjectFormat;
-import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.message.ByteReader;
@@ -22,7 +19,6 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
     private static final int MAGIC = 0x42525250; // BRRP
     private static final int VERSION = 1;
     private static final int MAX_BYTES = 64 << 20;
-    private static final int VERIFY_THREADS = 4;
 
     /** Stores the metadata, and then completes the backup. */
     public static RestorePoint upload(ObjectStore store, PointId id, ClusterImage image, List<ShardBackup> shards)
@@ -41,7 +37,7 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
         return point;
     }
 
-    private byte[] bytes() {
+    byte[] bytes() {
         ByteWriter out = new ByteWriter();
         out.writeInt32(MAGIC);
         out.writeVarint(VERSION);
@@ -91,18 +87,15 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
         }
     }
 
-    /** Reads every object that a restore needs, and throws for the first that is missing or corrupt. */
-    public void verify(ObjectStore store, ClusterImage similar) throws IOException {
-        var unused = image(store, similar);
+    /** Reads every object that a restore needs. */
+    public Damage verify(ObjectStore store, ClusterImage similar) throws IOException {
+        Damage damage = new Damage(store, id);
+        damage.check(id.metadataPack(), () -> image(store, similar));
         for (ShardBackup shard : shards) {
-            shard.verifyFiles(store, id);
-            ShardKeys keys = new ShardKeys(id.clusterId(), shard.shardId());
-            Parallel.forEach(
-                    VERIFY_THREADS,
-                    shard.loadCatalog(store, id).map(Catalog::entries).orElse(List.of()),
-                    entry -> ObjectFormat.verify(
-                            store, keys.segment(entry.object().name()), entry.object()));
+            damage.check(id.shardPack(shard.shardId()), () -> shard.verifyFiles(store, id));
+            damage.checkArchive(shard, key -> true);
         }
+        return damage;
     }
 
     public BackupResponse.Point summary() {

@@ -1,5 +1,6 @@
 package io.braid.broker.archive.point;
 
+import io.braid.broker.shard.LogHistory;
 import io.braid.log.LogDirectory;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.copy.LogSnapshot;
@@ -26,8 +27,10 @@ import java.util.zip.CRC32C;
  * @param files the files of the leader's snapshot; has no parts if the shard was never written
  * @param catalog the pinned catalog of the shard's archive, if it has one
  * @param archivedBytes the stored size of the catalog's objects
+ * @param end the end of the log, from {@code metadata.version} 15
  */
-public record ShardBackup(int shardId, Pack files, Optional<ObjectName> catalog, long archivedBytes) {
+public record ShardBackup(
+        int shardId, Pack files, Optional<ObjectName> catalog, long archivedBytes, Optional<LogHistory.End> end) {
     private static final int BUFFER_BYTES = 256 << 10;
 
     /** Receives the bytes of the files in order. */
@@ -36,7 +39,8 @@ public record ShardBackup(int shardId, Pack files, Optional<ObjectName> catalog,
     }
 
     /** Stores a snapshot without the indexes of archived objects, which recovery downloads. */
-    public static ShardBackup upload(ObjectStore store, PointId point, int shardId, LogSnapshot snapshot)
+    public static ShardBackup upload(
+            ObjectStore store, PointId point, int shardId, LogSnapshot snapshot, Optional<LogHistory.End> end)
             throws IOException {
         Pack files = snapshot.endLsn() == 0
                 ? new Pack(List.of())
@@ -46,7 +50,7 @@ public record ShardBackup(int shardId, Pack files, Optional<ObjectName> catalog,
                 .flatMap(found -> found.entries().stream())
                 .mapToLong(entry -> entry.object().sizeBytes())
                 .sum();
-        return new ShardBackup(shardId, files, catalog.map(Catalog::name), archivedBytes);
+        return new ShardBackup(shardId, files, catalog.map(Catalog::name), archivedBytes, end);
     }
 
     private static void writeFiles(LogSnapshot snapshot, DataOutputStream out) throws IOException {
@@ -122,6 +126,13 @@ public record ShardBackup(int shardId, Pack files, Optional<ObjectName> catalog,
         }
     }
 
+    /** Returns whether a log continues this snapshot. Without a stored end, detects only a log that has started over. */
+    public boolean isContinuedBy(LogHistory log) {
+        return end.map(log::continues)
+                .or(() -> catalog.map(name -> log.existedIn(name.epoch())))
+                .orElse(true);
+    }
+
     /** Downloads the catalog. */
     public Optional<Catalog> loadCatalog(ObjectStore store, PointId point) throws IOException {
         return catalog.isEmpty()
@@ -143,16 +154,31 @@ public record ShardBackup(int shardId, Pack files, Optional<ObjectName> catalog,
             out.writeLong(name.id());
         });
         out.writeVarlong(shard.archivedBytes);
-        out.writeNoTaggedFields();
+        out.writeVarint(shard.end.isPresent() ? 1 : 0);
+        shard.end.ifPresent(end -> {
+            ByteWriter field = new ByteWriter();
+            field.writeVarlong(end.lsn());
+            field.writeSigned(end.epoch());
+            field.writeSigned(end.lostLsn());
+            out.writeVarint(0);
+            out.writeVarint(field.size());
+            out.writeRaw(field.toByteArray());
+        });
     }
 
     public static ShardBackup read(ByteReader in) {
-        ShardBackup shard = new ShardBackup(
+        return new ShardBackup(
                 in.readVarint(),
                 Pack.read(in),
                 in.readBoolean() ? Optional.of(new ObjectName(in.readVarint(), in.readLong())) : Optional.empty(),
-                in.readVarlong());
-        in.skipTaggedFields();
-        return shard;
+                in.readVarlong(),
+                readEnd(in));
+    }
+
+    private static Optional<LogHistory.End> readEnd(ByteReader in) {
+        LogHistory.End[] end = {null};
+        in.readTaggedFields(
+                field -> end[0] = new LogHistory.End(field.readVarlong(), field.readSignedInt(), field.readSigned()));
+        return Optional.ofNullable(end[0]);
     }
 }

@@ -1,5 +1,8 @@
 package io.braid.broker.archive.restore;
 
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.point.ShardBackup;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
@@ -25,7 +29,16 @@ import org.apache.kafka.common.Uuid;
  * @param source the points to choose from; their store is only read
  * @param target the node's own store
  */
-public record NodeRestore(NodeConfig config, RestorePoints source, ObjectStore target, Progress progress) {
+public record NodeRestore(
+        NodeConfig config, RestorePoints source, ObjectStore target, Options options, Progress progress) {
+    /**
+     * The operator's choices.
+     *
+     * @param partial whether to continue without damaged objects
+     * @param missing receives a line for each range of offsets that is lost with them
+     */
+    public record Options(boolean pausesRetention, boolean partial, Consumer<String> missing) {}
+
     /** Receives the stored bytes that are restored so far, on any thread. */
     public interface Progress {
         void report(long doneBytes, long totalBytes);
@@ -46,13 +59,15 @@ public record NodeRestore(NodeConfig config, RestorePoints source, ObjectStore t
                             .orElse(Uuid.randomUuid().toString())
                     : clusterId;
             RestorePoint point = choosePoint(pointName, id);
-            RestorePlan plan = new RestorePlan(id, point.id(), brokers);
+            RestorePlan plan = new RestorePlan(id, point.id(), brokers, options.pausesRetention());
             if (started.isPresent()) {
                 plan.requireSame(started.get());
             } else {
                 plan.requireNotRestored(target, nodeId);
             }
-            MetadataState metadata = RestoredMetadata.of(point.image(source.store(), ClusterImage.EMPTY), id, brokers);
+            ClusterImage image = point.image(source.store(), ClusterImage.EMPTY);
+            MetadataState metadata = RestoredMetadata.of(
+                    plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image, id, brokers);
             plan.claim(target);
             directories.begin(plan);
             restoreShards(point, plan, metadata.image(), directories);
@@ -73,7 +88,20 @@ public record NodeRestore(NodeConfig config, RestorePoints source, ObjectStore t
         if (point.id().clusterId().equals(clusterId)) {
             throw new IOException("--cluster-id " + clusterId + " is the id of the source; choose a new id");
         }
+        if (name.isEmpty() && stored.isEmpty()) {
+            requireNoKnownLoss(point.id());
+        }
         return point;
+    }
+
+    private void requireNoKnownLoss(PointId newest) throws IOException {
+        for (Hold hold : PointIndex.list(source.store(), newest.clusterId()).holds()) {
+            if (hold.isForLoss() && !hold.point().equals(newest)) {
+                throw new IOException("the cluster lost records after restore point "
+                        + hold.point().name() + ", so the newest point " + newest.name()
+                        + " lacks them; choose one with --point");
+            }
+        }
     }
 
     private void restoreShards(RestorePoint point, RestorePlan plan, ClusterImage image, RestoreDirectories directories)
@@ -93,10 +121,9 @@ public record NodeRestore(NodeConfig config, RestorePoints source, ObjectStore t
         ArchiveCopy archive = new ArchiveCopy(source.store(), target, plan, directories.scratch(), advance);
         for (int i = 0; i < shards.size(); i++) {
             ShardBackup shard = shards.get(i);
-            archive.copy(shard);
-            if (!directories.log(i).shardsOnDisk().contains(shard.shardId())) {
-                shard.install(source.store(), point.id(), directories.log(i));
-            }
+            new ReplicaRestore(archive, image, shard, directories.log(i))
+                    .run(options.partial())
+                    .forEach(options.missing());
             advance.accept(shard.storedBytes() - shard.archivedBytes());
         }
     }

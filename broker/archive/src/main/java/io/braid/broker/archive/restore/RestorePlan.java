@@ -5,6 +5,8 @@ import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,25 +21,32 @@ import java.util.stream.Collectors;
  *
  * @param brokers the rack of each broker by id, or "" for none
  */
-public record RestorePlan(String clusterId, PointId point, SortedMap<Integer, String> brokers) {
+public record RestorePlan(
+        String clusterId, PointId point, SortedMap<Integer, String> brokers, boolean pausesRetention) {
     private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_REPORT_BYTES = 1 << 30;
+    private static final String PAUSED = " --pause-retention";
 
     String text() {
         String listed = brokers.entrySet().stream()
                 .map(broker -> broker.getKey() + (broker.getValue().isEmpty() ? "" : ":" + broker.getValue()))
                 .collect(Collectors.joining(","));
         return "--cluster-id " + clusterId + " --source-cluster " + point.clusterId() + " --point " + point.name()
-                + " --brokers " + listed;
+                + " --brokers " + listed + (pausesRetention ? PAUSED : "");
     }
 
     static RestorePlan parse(String text, Object origin) throws IOException {
-        Matcher match = Pattern.compile("--cluster-id (\\S+) --source-cluster (\\S+) --point (\\S+) --brokers (.+)")
+        Matcher match = Pattern.compile(
+                        "--cluster-id (\\S+) --source-cluster (\\S+) --point (\\S+) --brokers (.+?)(" + PAUSED + ")?")
                 .matcher(text);
         if (!match.matches()) {
             throw new IOException(origin + " is corrupt; restore into empty directories with another --cluster-id");
         }
         return new RestorePlan(
-                match.group(1), new PointId(match.group(2), match.group(3)), parseBrokers(match.group(4)));
+                match.group(1),
+                new PointId(match.group(2), match.group(3)),
+                parseBrokers(match.group(4)),
+                match.group(5) != null);
     }
 
     /**
@@ -79,7 +88,10 @@ public record RestorePlan(String clusterId, PointId point, SortedMap<Integer, St
 
     void requireSame(RestorePlan started) throws IOException {
         if (!equals(started)) {
-            throw new IOException("the restore was started with " + started.text()
+            throw new IOException("the restore was started with "
+                    + (started.pausesRetention
+                            ? started.text().replace(PAUSED, "")
+                            : started.text() + " --resume-retention")
                     + "; use those options, or start over with empty directories and another --cluster-id");
         }
     }
@@ -94,6 +106,29 @@ public record RestorePlan(String clusterId, PointId point, SortedMap<Integer, St
 
     void markRestored(ObjectStore target, int nodeId) throws IOException {
         target.put(nodeKey(nodeId), ObjectStore.Content.of(new byte[0]));
+    }
+
+    boolean isSalvaged(ObjectStore target, int shardId) throws StoreException {
+        return exists(target, missingKey(shardId));
+    }
+
+    /** Stores the report of a salvaged shard, or checks that this replica has the same contents as the others. */
+    void agreeOnSalvage(ObjectStore target, int shardId, Optional<List<String>> missing) throws IOException {
+        byte[] report = missing.map(lines -> String.join("\n", lines).getBytes(StandardCharsets.UTF_8))
+                .orElse(null);
+        if (isSalvaged(target, shardId)) {
+            if (!Arrays.equals(report, target.get(missingKey(shardId), MAX_REPORT_BYTES))) {
+                throw new IOException(
+                        "the damage to shard " + shardId
+                                + " has changed during the restore; start over with empty directories and another --cluster-id");
+            }
+        } else if (report != null) {
+            target.put(missingKey(shardId), ObjectStore.Content.of(report));
+        }
+    }
+
+    private String missingKey(int shardId) {
+        return key(clusterId, "shard-" + shardId + ".missing");
     }
 
     private String nodeKey(int nodeId) {

@@ -3,7 +3,11 @@ package io.braid.broker.archive.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
+import io.braid.broker.config.PointRetention;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.InterceptingStore;
@@ -11,6 +15,7 @@ import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,7 +59,11 @@ class BackupExpiryTest {
                 request.send();
             }
         };
-        new BackupExpiry(watched, "c", RETENTION_MS, false).run(List.of(7), NOW_MS);
+        new BackupExpiry(watched, "c", rules(false)).run(List.of(7), NOW_MS);
+    }
+
+    private static ExpiryRules rules(boolean keepsNewest) {
+        return new ExpiryRules(new PointRetention(RETENTION_MS, 0, 0), keepsNewest);
     }
 
     private interface Hook {
@@ -66,13 +75,12 @@ class BackupExpiryTest {
         attempt(3 * RETENTION_MS, true);
         List<String> last = attempt(2 * RETENTION_MS, true);
         attempt(RETENTION_MS, false);
-        assertThat(new BackupExpiry(store, "c", RETENTION_MS, true).run(List.of(7), NOW_MS))
-                .hasSize(1);
+        new BackupExpiry(store, "c", rules(true)).run(List.of(7), NOW_MS);
         assertThat(store.keys()).containsExactlyInAnyOrderElementsOf(last);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9})
     void keepsOnlyRetainedPointsAndRunningAttempts(int request) throws StoreException {
         attempt(RETENTION_MS + 1, true);
         attempt(BackupExpiry.FAILED_AFTER_MS + 1, false);
@@ -86,7 +94,7 @@ class BackupExpiryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9})
     void interruptedRunLeavesNoPartialPointAndIsCompletedLater(int request) throws StoreException {
         List<String> keys = attempt(RETENTION_MS + 1, true);
         assertThatThrownBy(() -> expire(request, () -> {
@@ -96,5 +104,83 @@ class BackupExpiryTest {
         assertThat(store.keys().contains(keys.get(3))).isEqualTo(store.keys().containsAll(keys));
         expire(0, () -> {});
         assertThat(store.keys()).isEmpty();
+    }
+
+    private static PointId id(List<String> keys) {
+        return PointId.ofIndexKey(keys.get(0)).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9})
+    void holdThatRacesWithTheExpiryKeepsThePointOrFails(int request) throws StoreException {
+        List<String> keys = attempt(2 * RETENTION_MS, true);
+        boolean[] held = {false};
+        expire(request, () -> {
+            try {
+                new Holds(store, "c").hold(id(keys), "audit", Hold.FOREVER);
+                held[0] = true;
+            } catch (IOException e) {
+                assertThat(e).hasMessageContaining("has expired");
+            }
+        });
+
+        assertThat(held[0]).isEqualTo(request <= 2);
+        assertThat(store.keys()).hasSize(held[0] ? keys.size() + 1 : 0);
+    }
+
+    @Test
+    void holdNamesOnePointUntilItsEnd() throws IOException {
+        PointId held = id(attempt(2 * RETENTION_MS, true));
+        PointId other = id(attempt(3 * RETENTION_MS, true));
+        Holds holds = new Holds(store, "c");
+        holds.hold(held, "audit", NOW_MS + 1);
+        assertThat(store.keys()).contains("c/backups/index/" + held.name() + ".hold.audit.864000001");
+        assertThatThrownBy(() -> holds.hold(other, "audit", NOW_MS)).hasMessageContaining("already holds");
+        assertThatThrownBy(() -> holds.hold(other, "a/b", NOW_MS)).hasMessageContaining("invalid");
+
+        expire(0, () -> {});
+        assertThat(PointIndex.list(store, "c").points()).containsExactly(held);
+
+        holds.hold(held, "audit", NOW_MS);
+        expire(0, () -> {});
+        assertThat(store.keys()).isEmpty();
+    }
+
+    @Test
+    void holdsAreLimited() throws IOException {
+        PointId point = id(attempt(0, true));
+        for (int i = 0; i < 1000; i++) {
+            PointIndex.mark(store, new Hold(point, "h" + i, Hold.FOREVER).key());
+        }
+
+        assertThatThrownBy(() -> new Holds(store, "c").hold(point, "more", Hold.FOREVER))
+                .hasMessageContaining("limit of 1000");
+    }
+
+    @Test
+    void damagedPointDoesNotReplaceTheLastIntactOne() throws StoreException {
+        PointId intact = id(attempt(4 * RETENTION_MS, true));
+        PointIndex.mark(store, id(attempt(3 * RETENTION_MS, true)).damagedKey());
+        PointId newest = id(attempt(2 * RETENTION_MS, true));
+        PointIndex.mark(store, newest.damagedKey());
+
+        new BackupExpiry(store, "c", rules(true)).run(List.of(7), NOW_MS);
+
+        assertThat(PointIndex.list(store, "c").all()).containsExactly(intact, newest);
+    }
+
+    @Test
+    void keepsTheFirstPointOfEachDayAndWeek() throws StoreException {
+        long dayMs = RETENTION_MS;
+        ExpiryRules rules = new ExpiryRules(new PointRetention(dayMs / 4, 3 * dayMs, 14 * dayMs), true);
+        for (long nowMs = 0; nowMs < 31 * dayMs; nowMs += dayMs / 4) {
+            attempt(NOW_MS - nowMs, true);
+            new BackupExpiry(store, "c", rules).run(List.of(7), nowMs);
+        }
+
+        // January 19 and 26, 1970 were Mondays.
+        assertThat(PointIndex.list(store, "c").all())
+                .extracting(id -> id.name().substring(6, 11))
+                .containsExactly("19-00", "26-00", "29-00", "30-00", "31-00", "31-12", "31-18");
     }
 }

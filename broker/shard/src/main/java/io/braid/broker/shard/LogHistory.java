@@ -1,0 +1,76 @@
+package io.braid.broker.shard;
+
+import io.braid.log.SharedLog;
+import io.braid.log.entry.LostEntries;
+import io.braid.log.table.EpochTable;
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Identifies the entries of a log, as replicas do when they look for a divergence. Immutable.
+ *
+ * @param lostLsn the first entry that the log's last recovery found missing, or -1
+ */
+public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epochs) {
+    /** The start of a leader epoch. */
+    public record Epoch(int epoch, long startLsn) {}
+
+    /** The end of a log, with the leader epoch of its last entry. */
+    public record End(long lsn, int epoch, long lostLsn) {}
+
+    static LogHistory of(int shardId, SharedLog log) {
+        EpochTable table = log.epochs();
+        return new LogHistory(
+                shardId,
+                log.nextLsn(),
+                log.lostEntries().map(LostEntries::fromLsn).orElse(-1L),
+                IntStream.range(0, table.size())
+                        .mapToObj(i -> new Epoch(table.epoch(i), table.startLsn(i)))
+                        .toList());
+    }
+
+    public End end() {
+        return new End(endLsn, epochAt(endLsn - 1), lostLsn);
+    }
+
+    /** Returns whether this log continues one that had committed its entries up to an end. */
+    public boolean continues(End earlier) {
+        int epoch = epochAt(earlier.lsn() - 1);
+        boolean newGap = lostLsn >= 0 && lostLsn < earlier.lsn() && lostLsn != earlier.lostLsn();
+        return endLsn >= earlier.lsn() && !newGap && (epoch == earlier.epoch() || epoch < 0 || earlier.epoch() < 0);
+    }
+
+    /** Returns whether the log's first entry is from this leader epoch or an earlier one. */
+    public boolean existedIn(int epoch) {
+        return endLsn > 0 && epochAt(0) <= epoch;
+    }
+
+    /** Returns -1 for an expired entry whose epoch the log has forgotten in a rebuild. */
+    private int epochAt(long lsn) {
+        return epochs.stream()
+                .filter(one -> one.startLsn() <= lsn)
+                .mapToInt(Epoch::epoch)
+                .max()
+                .orElse(-1);
+    }
+
+    public static void write(ByteWriter out, LogHistory history) {
+        out.writeVarint(history.shardId);
+        out.writeVarlong(history.endLsn);
+        out.writeSigned(history.lostLsn);
+        out.writeList(history.epochs, (to, one) -> {
+            to.writeVarint(one.epoch());
+            to.writeVarlong(one.startLsn());
+        });
+    }
+
+    public static LogHistory read(ByteReader in) {
+        return new LogHistory(
+                in.readVarint(),
+                in.readVarlong(),
+                in.readSigned(),
+                in.readList(from -> new Epoch(from.readVarint(), from.readVarlong())));
+    }
+}

@@ -1,0 +1,110 @@
+package io.braid.cli.backup;
+
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.operator.BackupRequest;
+import io.braid.broker.operator.BackupResponse;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.cli.units.Units;
+import java.io.IOException;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that add and release holds, through a broker or directly in a store. */
+abstract class HoldCommand extends OperatorCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the hold.")
+    private String name;
+
+    @Mixin
+    private SourceOptions source = new SourceOptions();
+
+    private HoldCommand(Console console) {
+        super(console);
+    }
+
+    abstract BackupRequest request(String hold);
+
+    @Override
+    protected void check() {
+        Hold.checkName(name).ifPresent(reason -> {
+            throw CliException.usage(reason);
+        });
+    }
+
+    @Override
+    protected OptionalInt runWithoutCluster(Console console) {
+        return source.isGiven()
+                ? OptionalInt.of(source.call(console, null, (config, points) -> points.hold(request(name))
+                        .forEach(this::show)))
+                : OptionalInt.empty();
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        BackupCommand.request(client, request(name)).forEach(this::show);
+        return ExitCode.DONE;
+    }
+
+    private void show(BackupResponse.Point point) {
+        print(BackupCommand.fields(point));
+        if (!json() && !point.marks().holds().isEmpty()) {
+            text("While the point is held, its records are not erased, regardless of "
+                    + RemoteStorageKeys.ERASE_DEADLINE_MS + ".");
+        }
+    }
+
+    @Command(
+            name = "hold",
+            description = "Name a restore point, and keep it from expiring. With --from, no cluster is needed.",
+            sortOptions = false)
+    static final class Add extends HoldCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "POINT",
+                arity = "0..1",
+                description = "The restore point. Default: the newest.")
+        private String point = "";
+
+        @Option(
+                names = "--for",
+                paramLabel = "SECONDS",
+                converter = Units.Seconds.class,
+                description = "End the hold after this time, such as 30d. Default: when you release it.")
+        private Integer seconds;
+
+        Add(Console console) {
+            super(console);
+        }
+
+        @Override
+        BackupRequest request(String hold) {
+            if (seconds != null && seconds <= 0) {
+                throw CliException.usage("--for must be positive");
+            }
+            return new BackupRequest(
+                    point, hold, seconds == null ? Hold.FOREVER : System.currentTimeMillis() + 1000L * seconds);
+        }
+    }
+
+    @Command(
+            name = "release",
+            description = "Remove a hold, so that its restore point can expire. With --from, no cluster is needed.",
+            sortOptions = false)
+    static final class Release extends HoldCommand {
+        Release(Console console) {
+            super(console);
+        }
+
+        @Override
+        BackupRequest request(String hold) {
+            return new BackupRequest("", hold, BackupRequest.RELEASE);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.braid.image;
+
+import java.util.Map;
+
+/** The settings that keep restored data from expiring before an operator has seen it. Pure. */
+public final class RetentionPause {
+    public static final String TOPIC_KEY = "retention.paused";
+    public static final String CLUSTER_KEY = "log.retention.paused";
+
+    /** The command that ends the pause of a cluster. */
+    public static final String RESUME_COMMAND = "braid brokers alter --all --delete-config " + CLUSTER_KEY;
+
+    private RetentionPause() {}
+
+    public static boolean coversCluster(ClusterImage image) {
+        return isSet(image.config(ClusterImage.BROKER_RESOURCE, ""), CLUSTER_KEY);
+    }
+
+    /** A topic cannot opt out of the cluster's pause, because its setting may be a leftover from before the restore. */
+    public static boolean covers(ClusterImage image, TopicImage topic) {
+        return coversCluster(image) || isSet(image.settings(topic), TOPIC_KEY);
+    }
+
+    /** Returns whether the cluster or any topic has the setting. Ignores rules, which no restore creates. */
+    public static boolean coversAny(ClusterImage image) {
+        boolean[] any = {coversCluster(image)};
+        image.forEachTopicShape(topic -> any[0] |= isSet(topic.configs(), TOPIC_KEY));
+        return any[0];
+    }
+
+    private static boolean isSet(Map<String, String> settings, String key) {
+        String value = settings.get(key);
+        return value != null && Boolean.parseBoolean(value.trim());
+    }
+}
