@@ -10,6 +10,7 @@
   <description>A Kafka-compatible event-streaming broker for millions of partitions</description>
 
   <modules>
+    <module>message-generator</module>
     <module>protocol</module>
     <module>client-core</module>
     <module>client-producer</module>
@@ -350,6 +351,41 @@
                 <id>format</id>
                 <phase>process-sources</phase>
                 <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Generates the classes of a module's message schemas (docs/internals/messages.md). -->
+    <profile>
+      <id>messages</id>
+      <activation>
+        <file><exists>${basedir}/src/main/messages</exists></file>
+      </activation>
+      <dependencies>
+        <dependency><groupId>io.braid</groupId><artifactId>braid-message-generator</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.1</version>
+            <executions>
+              <execution>
+                <id>messages</id>
+                <phase>generate-sources</phase>
+                <goals><goal>java</goal></goals>
+                <configuration>
+                  <mainClass>io.braid.generator.MessageGenerator</mainClass>
+                  <classpathScope>compile</classpathScope>
+                  <arguments>
+                    <argument>${project.basedir}/src/main/messages</argument>
+                    <argument>${project.build.directory}/generated-sources/messages</argument>
+                  </arguments>
+                  <sourceRoot>${project.build.directory}/generated-sources/messages</sourceRoot>
+                </configuration>
               </execution>
             </executions>
           </plugin>

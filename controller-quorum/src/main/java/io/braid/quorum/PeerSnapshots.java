@@ -67,7 +67,7 @@ final class PeerSnapshots {
 
     /** Adds this broker's part in the exchange to a request for a controller. */
     FetchMetadataRequest offer(FetchMetadataRequest request) {
-        return request.withPeers(peers.listener(), !tried && waitedMs < MAX_WAIT_MS);
+        return request.withPeers(peers.listener(), !peers.listener().isEmpty() && !tried && waitedMs < MAX_WAIT_MS);
     }
 
     /** Records that a controller had no free source. */

@@ -129,6 +129,11 @@ public final class ApiCatalog {
             return add(Api.vendor(key, min, max, request, response, name, false));
         }
 
+        /** Adds a Braid request type that has only version 0. */
+        public Builder vendor(short key, String name, Supplier<ApiMessage> request, Supplier<ApiMessage> response) {
+            return vendor(key, (short) 0, (short) 0, request, response, name);
+        }
+
         /** Adds a Braid request type whose responses may be sent out of order; see {@link Api#respondsOutOfOrder}. */
         public Builder vendorInAnyOrder(
                 short key,
@@ -138,6 +143,11 @@ public final class ApiCatalog {
                 Supplier<ApiMessage> response,
                 String name) {
             return add(Api.vendor(key, min, max, request, response, name, true));
+        }
+
+        public Builder vendorInAnyOrder(
+                short key, String name, Supplier<ApiMessage> request, Supplier<ApiMessage> response) {
+            return vendorInAnyOrder(key, (short) 0, (short) 0, request, response, name);
         }
 
         public ApiCatalog build() {

@@ -53,7 +53,7 @@ final class PagedGroupCatalog implements GroupCatalog {
                 GroupsPageResponse page = pages.page(
                         broker,
                         PageApis.GROUPS,
-                        new GroupsPageRequest(prefix, after, states, types),
+                        new GroupsPageRequest(prefix, after, List.copyOf(states), List.copyOf(types)),
                         GroupsPageResponse.class);
                 return new MergedPages.Page<>(page.groups(), page.next());
             });

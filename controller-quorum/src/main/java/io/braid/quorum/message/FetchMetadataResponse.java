@@ -142,14 +142,13 @@ public final class FetchMetadataResponse extends VendorResponse {
     protected void encodeExtension(ByteWriter out) {
         if (checksum >= 0 || referral.isPresent()) {
             out.writeSigned(checksum);
-            out.writeBoolean(referral.isPresent());
-            referral.ifPresent(present -> present.write(out));
+            out.writeOptional(referral, SessionCodecs::writeSnapshotReferral);
         }
     }
 
     @Override
     protected void decodeExtension(ByteReader in) {
         checksum = in.readSigned();
-        referral = in.readBoolean() ? Optional.of(SnapshotReferral.read(in)) : Optional.empty();
+        referral = in.readOptional(SessionCodecs::readSnapshotReferral);
     }
 }

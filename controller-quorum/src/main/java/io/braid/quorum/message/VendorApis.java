@@ -19,32 +19,18 @@ public final class VendorApis {
     private VendorApis() {}
 
     public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {
-        short v0 = 0;
         return catalog.vendor(
-                        REGISTER_BROKER,
-                        v0,
-                        v0,
-                        RegisterBrokerRequest::new,
-                        RegisterBrokerResponse::new,
-                        "RegisterBroker")
-                .vendor(
-                        BROKER_HEARTBEAT,
-                        v0,
-                        v0,
-                        BrokerHeartbeatRequest::new,
-                        BrokerHeartbeatResponse::new,
-                        "BrokerHeartbeat")
-                .vendor(FETCH_METADATA, v0, v0, FetchMetadataRequest::new, FetchMetadataResponse::new, "FetchMetadata")
-                .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
-                .vendor(REPORT_LOAD, v0, v0, ReportLoadRequest::new, ReportLoadResponse::new, "ReportLoad")
+                        REGISTER_BROKER, "RegisterBroker", RegisterBrokerRequest::new, RegisterBrokerResponse::new)
+                .vendor(BROKER_HEARTBEAT, "BrokerHeartbeat", BrokerHeartbeatRequest::new, BrokerHeartbeatResponse::new)
+                .vendor(FETCH_METADATA, "FetchMetadata", FetchMetadataRequest::new, FetchMetadataResponse::new)
+                .vendor(SUBMIT_COMMAND, "SubmitCommand", SubmitCommandRequest::new, SubmitCommandResponse::new)
+                .vendor(REPORT_LOAD, "ReportLoad", ReportLoadRequest::new, ReportLoadResponse::new)
                 .vendor(
                         DESCRIBE_BALANCER,
-                        v0,
-                        v0,
+                        "DescribeBalancer",
                         DescribeBalancerRequest::new,
-                        DescribeBalancerResponse::new,
-                        "DescribeBalancer")
-                .vendor(QUORUM_STATUS, v0, v0, QuorumStatusRequest::new, QuorumStatusResponse::new, "QuorumStatus")
-                .vendor(ALTER_QUORUM, v0, v0, AlterQuorumRequest::new, AlterQuorumResponse::new, "AlterQuorum");
+                        DescribeBalancerResponse::new)
+                .vendor(QUORUM_STATUS, "QuorumStatus", QuorumStatusRequest::new, QuorumStatusResponse::new)
+                .vendor(ALTER_QUORUM, "AlterQuorum", AlterQuorumRequest::new, AlterQuorumResponse::new);
     }
 }

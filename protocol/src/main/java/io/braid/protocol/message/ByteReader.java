@@ -3,8 +3,12 @@ package io.braid.protocol.message;
 import io.braid.protocol.HeapMeter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -160,6 +164,22 @@ public final class ByteReader {
             values.add(readElement.apply(this));
         }
         return values;
+    }
+
+    /** Reads an unmodifiable, sorted map. The last value of a repeated key applies. */
+    public <K extends Comparable<K>, V> Map<K, V> readMap(
+            Function<ByteReader, K> readKey, Function<ByteReader, V> readValue) {
+        int count = readLength();
+        meter.charge((long) count * LIST_ELEMENT_BYTES);
+        Map<K, V> map = new TreeMap<>();
+        for (int i = 0; i < count; i++) {
+            map.put(readKey.apply(this), readValue.apply(this));
+        }
+        return Collections.unmodifiableMap(map);
+    }
+
+    public <T> Optional<T> readOptional(Function<ByteReader, T> readValue) {
+        return readBoolean() ? Optional.of(readValue.apply(this)) : Optional.empty();
     }
 
     /** Skips the tagged fields that newer versions may have added. */

@@ -3,6 +3,8 @@ package io.braid.protocol.message;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
@@ -112,6 +114,24 @@ public final class ByteWriter {
         writeVarint(values.size());
         for (T value : values) {
             writeElement.accept(this, value);
+        }
+    }
+
+    /** Writes the count, followed by each key and its value. */
+    public <K, V> void writeMap(
+            Map<K, V> map, BiConsumer<ByteWriter, K> writeKey, BiConsumer<ByteWriter, V> writeValue) {
+        writeVarint(map.size());
+        for (Map.Entry<K, V> entry : map.entrySet()) {
+            writeKey.accept(this, entry.getKey());
+            writeValue.accept(this, entry.getValue());
+        }
+    }
+
+    /** Writes whether the value is present, followed by the value if it is. */
+    public <T> void writeOptional(Optional<T> value, BiConsumer<ByteWriter, T> writeValue) {
+        writeBoolean(value.isPresent());
+        if (value.isPresent()) {
+            writeValue.accept(this, value.get());
         }
     }
 

@@ -82,12 +82,12 @@ public final class GroupPartitionsResponse extends PageResponse {
     }
 
     @Override
-    List<Object> fields() {
-        return List.of(topics, members, lag, next);
+    public String toString() {
+        return super.toString() + List.of(topics, members, lag, next);
     }
 
     @Override
-    void encodePage(ByteWriter out) {
+    void encodeBody(ByteWriter out) {
         out.writeList(topics, (to, topic) -> {
             to.writeString(topic.name());
             to.writeList(topic.partitions(), (row, partition) -> {
@@ -97,20 +97,20 @@ public final class GroupPartitionsResponse extends PageResponse {
                 row.writeSigned(partition.member());
             });
         });
-        out.writeList(members, (to, member) -> member.write(to));
+        out.writeList(members, PageCodecs::writeGroupMember);
         out.writeVarlong(lag);
-        next.write(out);
+        PageCodecs.writePartitionCursor(out, next);
     }
 
     @Override
-    void decodePage(ByteReader in) {
+    void decodeBody(ByteReader in) {
         topics = in.readList(from -> new Topic(
                 from.readString(),
                 from.readList(row ->
                         new Partition(row.readVarint(), row.readSigned(), row.readSigned(), row.readSignedInt()))));
-        members = in.readList(GroupMember::read);
+        members = in.readList(PageCodecs::readGroupMember);
         lag = in.readVarlong();
-        next = PartitionCursor.read(in);
+        next = PageCodecs.readPartitionCursor(in);
     }
 
     /** Writes the lag of every partition, but only if some lag is not {@code end - committed}. */

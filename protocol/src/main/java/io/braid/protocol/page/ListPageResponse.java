@@ -43,18 +43,18 @@ public final class ListPageResponse extends PageResponse {
     }
 
     @Override
-    List<Object> fields() {
-        return List.of(response, next);
+    public String toString() {
+        return super.toString() + List.of(response, next);
     }
 
     @Override
-    void encodePage(ByteWriter out) {
+    void encodeBody(ByteWriter out) {
         list.write(out, response);
         out.writeString(next);
     }
 
     @Override
-    void decodePage(ByteReader in) {
+    void decodeBody(ByteReader in) {
         response = list.read(in, list.api().messageType.newResponse());
         next = in.readString();
     }

@@ -46,8 +46,7 @@ public final class PageApis {
     }
 
     private static ApiCatalog.Builder addList(ApiCatalog.Builder catalog, short key, String name) {
-        return catalog.vendor(
-                key, VERSION, VERSION, () -> new ListPageRequest(key), () -> new ListPageResponse(key), name);
+        return catalog.vendor(key, name, () -> new ListPageRequest(key), () -> new ListPageResponse(key));
     }
 
     /** Adds the paged APIs to a client's catalog. */
@@ -55,29 +54,14 @@ public final class PageApis {
         addList(catalog, TRANSACTIONS, "ListTransactionsPage");
         addList(catalog, ACLS, "DescribeAclsPage");
         addList(catalog, QUOTAS, "DescribeClientQuotasPage");
-        return catalog.vendor(
-                        GROUPS, VERSION, VERSION, GroupsPageRequest::new, GroupsPageResponse::new, "ListGroupsPage")
-                .vendor(
-                        GROUP_MEMBERS,
-                        VERSION,
-                        VERSION,
-                        GroupMembersRequest::new,
-                        GroupMembersResponse::new,
-                        "DescribeGroupMembers")
+        return catalog.vendor(GROUPS, "ListGroupsPage", GroupsPageRequest::new, GroupsPageResponse::new)
+                .vendor(GROUP_MEMBERS, "DescribeGroupMembers", GroupMembersRequest::new, GroupMembersResponse::new)
                 .vendor(
                         GROUP_PARTITIONS,
-                        VERSION,
-                        VERSION,
+                        "DescribeGroupPartitions",
                         GroupPartitionsRequest::new,
-                        GroupPartitionsResponse::new,
-                        "DescribeGroupPartitions")
-                .vendor(TOPIC_SUMS, VERSION, VERSION, TopicSumsRequest::new, TopicSumsResponse::new, "SumTopics")
-                .vendor(
-                        DELETE_TOPICS,
-                        VERSION,
-                        VERSION,
-                        DeletePrefixRequest::new,
-                        DeletePrefixResponse::new,
-                        "DeleteTopicsByPrefix");
+                        GroupPartitionsResponse::new)
+                .vendor(TOPIC_SUMS, "SumTopics", TopicSumsRequest::new, TopicSumsResponse::new)
+                .vendor(DELETE_TOPICS, "DeleteTopicsByPrefix", DeletePrefixRequest::new, DeletePrefixResponse::new);
     }
 }

@@ -1,7 +1,5 @@
 package io.braid.protocol.page;
 
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.Objects;
 
 /**
@@ -33,15 +31,6 @@ public record PartitionCursor(String topic, int partition) implements Comparable
     public int compareTo(PartitionCursor other) {
         int names = topic.compareTo(other.topic);
         return names != 0 ? names : Integer.compare(partition, other.partition);
-    }
-
-    public void write(ByteWriter out) {
-        out.writeString(topic);
-        out.writeVarint(partition);
-    }
-
-    public static PartitionCursor read(ByteReader in) {
-        return new PartitionCursor(in.readString(), in.readVarint());
     }
 
     /** Returns the cursor between a topic and the next. "!" sorts before every character that is legal in a topic name. */

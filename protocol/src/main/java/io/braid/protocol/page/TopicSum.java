@@ -1,8 +1,5 @@
 package io.braid.protocol.page;
 
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
-
 /**
  * The totals of the topics that share a prefix.
  *
@@ -25,24 +22,5 @@ public record TopicSum(String prefix, long topics, long partitions, long records
                 records + other.records,
                 bytes + other.bytes,
                 written + other.written);
-    }
-
-    void write(ByteWriter out) {
-        out.writeString(prefix);
-        out.writeVarlong(topics);
-        out.writeVarlong(partitions);
-        out.writeVarlong(records);
-        out.writeVarlong(bytes);
-        out.writeVarlong(written);
-    }
-
-    static TopicSum read(ByteReader in) {
-        return new TopicSum(
-                in.readString(),
-                in.readVarlong(),
-                in.readVarlong(),
-                in.readVarlong(),
-                in.readVarlong(),
-                in.readVarlong());
     }
 }

@@ -33,27 +33,9 @@ public final class ScanApis {
 
     /** Adds the APIs to a client's catalog. */
     public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {
-        return catalog.vendor(SCAN_FETCH, VERSION, VERSION, ScanFetchRequest::new, ScanFetchResponse::new, "ScanFetch")
-                .vendor(
-                        LOCATE_OFFSETS,
-                        VERSION,
-                        VERSION,
-                        LocateOffsetsRequest::new,
-                        LocateOffsetsResponse::new,
-                        "LocateOffsets")
-                .vendor(
-                        RESUME_POINTS,
-                        VERSION,
-                        VERSION,
-                        ResumePointsRequest::new,
-                        ResumePointsResponse::new,
-                        "ResumePoints")
-                .vendor(
-                        LIST_MATCHES,
-                        VERSION,
-                        VERSION,
-                        ListMatchesRequest::new,
-                        ListMatchesResponse::new,
-                        "ListMatches");
+        return catalog.vendor(SCAN_FETCH, "ScanFetch", ScanFetchRequest::new, ScanFetchResponse::new)
+                .vendor(LOCATE_OFFSETS, "LocateOffsets", LocateOffsetsRequest::new, LocateOffsetsResponse::new)
+                .vendor(RESUME_POINTS, "ResumePoints", ResumePointsRequest::new, ResumePointsResponse::new)
+                .vendor(LIST_MATCHES, "ListMatches", ListMatchesRequest::new, ListMatchesResponse::new);
     }
 }

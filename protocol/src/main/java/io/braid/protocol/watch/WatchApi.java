@@ -30,13 +30,7 @@ public final class WatchApi {
 
     /** Adds both APIs to a client's catalog. */
     public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {
-        return catalog.vendor(KEY, VERSION, VERSION, MetadataWatchRequest::new, MetadataWatchResponse::new, NAME)
-                .vendor(
-                        DIRECT_KEY,
-                        VERSION,
-                        VERSION,
-                        MetadataWatchRequest::new,
-                        MetadataWatchResponse::new,
-                        DIRECT_NAME);
+        return catalog.vendor(KEY, NAME, MetadataWatchRequest::new, MetadataWatchResponse::new)
+                .vendor(DIRECT_KEY, DIRECT_NAME, MetadataWatchRequest::new, MetadataWatchResponse::new);
     }
 }

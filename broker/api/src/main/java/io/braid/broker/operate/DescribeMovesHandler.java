@@ -23,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -76,7 +77,12 @@ public final class DescribeMovesHandler implements RespondingHandler<DescribeMov
                 .toList();
         List<CompletableFuture<Move>> moves = new ArrayList<>();
         int total = collect(image, topics, true, moves) + collect(image, topics, false, moves);
-        return Futures.all(moves).thenApply(all -> new DescribeMovesResponse(requested, total, all));
+        return Futures.all(moves)
+                .thenApply(all -> new DescribeMovesResponse(
+                        requested.map(TopicImage::id).orElse(Uuid.ZERO_UUID),
+                        requested.map(TopicImage::partitionCount).orElse(0),
+                        total,
+                        all));
     }
 
     /** Adds the moves that have begun, or the others, while there is room. Returns their total number. */

@@ -42,22 +42,14 @@ public final class FeedApis {
         addChanges(catalog, OFFSET_CHANGES, "OffsetChanges");
         return catalog.vendor(
                         SHARD_PARTITIONS,
-                        VERSION,
-                        VERSION,
+                        "ListShardPartitions",
                         ShardPartitionsRequest::new,
-                        ShardPartitionsResponse::new,
-                        "ListShardPartitions")
-                .vendor(
-                        TOPIC_CHANGES,
-                        VERSION,
-                        VERSION,
-                        TopicChangesRequest::new,
-                        TopicChangesResponse::new,
-                        "TopicChanges")
-                .vendor(RULES, VERSION, VERSION, RulesRequest::new, RulesResponse::new, "ListRulesPage");
+                        ShardPartitionsResponse::new)
+                .vendor(TOPIC_CHANGES, "TopicChanges", TopicChangesRequest::new, TopicChangesResponse::new)
+                .vendor(RULES, "ListRulesPage", RulesRequest::new, RulesResponse::new);
     }
 
     private static void addChanges(ApiCatalog.Builder catalog, short key, String name) {
-        catalog.vendor(key, VERSION, VERSION, () -> new ChangesRequest(key), () -> new ChangesResponse(key), name);
+        catalog.vendor(key, name, () -> new ChangesRequest(key), () -> new ChangesResponse(key));
     }
 }

@@ -45,98 +45,53 @@ public final class OperatorApis {
     private OperatorApis() {}
 
     private static ApiCatalog catalog(ApiCatalog.Builder login) {
-        short v0 = 0;
-        return login.vendor(
-                        DESCRIBE_SHARDS,
-                        v0,
-                        v0,
-                        DescribeShardsRequest::new,
-                        DescribeShardsResponse::new,
-                        "DescribeShards")
-                .vendor(SHARD_STATS, v0, v0, ShardStatsRequest::new, ShardStatsResponse::new, "ShardStats")
+        return login.vendor(DESCRIBE_SHARDS, "DescribeShards", DescribeShardsRequest::new, DescribeShardsResponse::new)
+                .vendor(SHARD_STATS, "ShardStats", ShardStatsRequest::new, ShardStatsResponse::new)
                 .vendor(
                         DESCRIBE_BALANCER,
-                        v0,
-                        v0,
+                        "DescribeBalancer",
                         DescribeBalancerRequest::new,
-                        DescribeBalancerResponse::new,
-                        "DescribeBalancer")
-                .vendor(
-                        DESCRIBE_MOVES,
-                        v0,
-                        v0,
-                        () -> new DescribeMovesRequest(""),
-                        DescribeMovesResponse::new,
-                        "DescribeMoves")
-                .vendor(RESTART_CHECK, v0, v0, RestartCheckRequest::new, RestartCheckResponse::new, "RestartCheck")
-                .vendor(
-                        DESCRIBE_HEALTH,
-                        v0,
-                        v0,
-                        DescribeHealthRequest::new,
-                        DescribeHealthResponse::new,
-                        "DescribeHealth")
+                        DescribeBalancerResponse::new)
+                .vendor(DESCRIBE_MOVES, "DescribeMoves", DescribeMovesRequest::new, DescribeMovesResponse::new)
+                .vendor(RESTART_CHECK, "RestartCheck", RestartCheckRequest::new, RestartCheckResponse::new)
+                .vendor(DESCRIBE_HEALTH, "DescribeHealth", DescribeHealthRequest::new, DescribeHealthResponse::new)
                 .vendor(
                         DESCRIBE_STORAGE,
-                        v0,
-                        v0,
+                        "DescribeStorage",
                         () -> new StorageRequest(DESCRIBE_STORAGE),
-                        () -> new StorageResponse(DESCRIBE_STORAGE, StorageStatus.DISABLED),
-                        "DescribeStorage")
+                        () -> new StorageResponse(DESCRIBE_STORAGE, StorageStatus.DISABLED))
                 .vendor(
                         UPLOAD_SHARDS,
-                        v0,
-                        v0,
+                        "UploadShards",
                         () -> new StorageRequest(UPLOAD_SHARDS),
-                        () -> new StorageResponse(UPLOAD_SHARDS, StorageStatus.DISABLED),
-                        "UploadShards")
-                .vendor(
-                        DESCRIBE_MIRRORS,
-                        v0,
-                        v0,
-                        DescribeMirrorsRequest::new,
-                        DescribeMirrorsResponse::new,
-                        "DescribeMirrors")
-                .vendor(ALTER_MIRROR, v0, v0, AlterMirrorRequest::new, AlterMirrorResponse::new, "AlterMirror")
-                .vendor(MIRROR_TOPICS, v0, v0, MirrorTopicsRequest::new, MirrorTopicsResponse::new, "MirrorTopics")
-                .vendor(LIST_QUEUES, v0, v0, ListQueuesRequest::new, ListQueuesResponse::new, "ListQueues")
-                .vendor(
-                        DESCRIBE_QUEUES,
-                        v0,
-                        v0,
-                        DescribeQueuesRequest::new,
-                        DescribeQueuesResponse::new,
-                        "DescribeQueues")
-                .vendor(REDRIVE_QUEUES, v0, v0, RedriveQueuesRequest::new, RedriveQueuesResponse::new, "RedriveQueues")
+                        () -> new StorageResponse(UPLOAD_SHARDS, StorageStatus.DISABLED))
+                .vendor(DESCRIBE_MIRRORS, "DescribeMirrors", DescribeMirrorsRequest::new, DescribeMirrorsResponse::new)
+                .vendor(ALTER_MIRROR, "AlterMirror", AlterMirrorRequest::new, AlterMirrorResponse::new)
+                .vendor(MIRROR_TOPICS, "MirrorTopics", MirrorTopicsRequest::new, MirrorTopicsResponse::new)
+                .vendor(LIST_QUEUES, "ListQueues", ListQueuesRequest::new, ListQueuesResponse::new)
+                .vendor(DESCRIBE_QUEUES, "DescribeQueues", DescribeQueuesRequest::new, DescribeQueuesResponse::new)
+                .vendor(REDRIVE_QUEUES, "RedriveQueues", RedriveQueuesRequest::new, RedriveQueuesResponse::new)
                 .vendor(
                         CREATE_BACKUP,
-                        v0,
-                        v0,
+                        "CreateBackup",
                         () -> new BackupRequest(CREATE_BACKUP, ""),
-                        () -> new BackupResponse(CREATE_BACKUP, List.of()),
-                        "CreateBackup")
+                        () -> new BackupResponse(CREATE_BACKUP, List.of()))
                 .vendor(
                         LIST_BACKUPS,
-                        v0,
-                        v0,
+                        "ListBackups",
                         () -> new BackupRequest(LIST_BACKUPS, ""),
-                        () -> new BackupResponse(LIST_BACKUPS, List.of()),
-                        "ListBackups")
+                        () -> new BackupResponse(LIST_BACKUPS, List.of()))
                 .vendor(
                         VERIFY_BACKUP,
-                        v0,
-                        v0,
+                        "VerifyBackup",
                         () -> new BackupRequest(VERIFY_BACKUP, ""),
-                        () -> new BackupResponse(VERIFY_BACKUP, List.of()),
-                        "VerifyBackup")
+                        () -> new BackupResponse(VERIFY_BACKUP, List.of()))
                 .vendor(
                         HOLD_BACKUP,
-                        v0,
-                        v0,
+                        "HoldBackup",
                         () -> new BackupRequest(HOLD_BACKUP, ""),
-                        () -> new BackupResponse(HOLD_BACKUP, List.of()),
-                        "HoldBackup")
-                .vendor(SUBMIT_COMMAND, v0, v0, SubmitCommandRequest::new, SubmitCommandResponse::new, "SubmitCommand")
+                        () -> new BackupResponse(HOLD_BACKUP, List.of()))
+                .vendor(SUBMIT_COMMAND, "SubmitCommand", SubmitCommandRequest::new, SubmitCommandResponse::new)
                 .build();
     }
 }

@@ -44,77 +44,36 @@ public final class ReplicationApis {
     private ReplicationApis() {}
 
     private static ApiCatalog catalog() {
-        short v0 = 0;
         return ApiCatalog.builder()
-                .vendor(REPLICA_FETCH, v0, v0, ReplicaFetchRequest::new, ReplicaFetchResponse::new, "ReplicaFetch")
-                .vendor(
-                        REPLICA_SNAPSHOT,
-                        v0,
-                        v0,
-                        ReplicaSnapshotRequest::new,
-                        ReplicaSnapshotResponse::new,
-                        "ReplicaSnapshot")
+                .vendor(REPLICA_FETCH, "ReplicaFetch", ReplicaFetchRequest::new, ReplicaFetchResponse::new)
+                .vendor(REPLICA_SNAPSHOT, "ReplicaSnapshot", ReplicaSnapshotRequest::new, ReplicaSnapshotResponse::new)
                 .vendor(
                         REPLICA_SNAPSHOT_CHUNK,
-                        v0,
-                        v0,
+                        "ReplicaSnapshotChunk",
                         ReplicaSnapshotChunkRequest::new,
-                        ReplicaSnapshotChunkResponse::new,
-                        "ReplicaSnapshotChunk")
-                .vendor(
-                        HIGH_WATERMARKS,
-                        v0,
-                        v0,
-                        HighWatermarksRequest::new,
-                        HighWatermarksResponse::new,
-                        "HighWatermarks")
-                .vendor(
-                        TRANSACTION_JOIN,
-                        v0,
-                        v0,
-                        TransactionJoinRequest::new,
-                        TransactionJoinResponse::new,
-                        "TransactionJoin")
-                .vendor(
-                        TRANSACTION_END,
-                        v0,
-                        v0,
-                        TransactionEndRequest::new,
-                        TransactionEndResponse::new,
-                        "TransactionEnd")
-                .vendor(
-                        OPEN_PARTITIONS,
-                        v0,
-                        v0,
-                        OpenPartitionsRequest::new,
-                        OpenPartitionsResponse::new,
-                        "OpenPartitions")
-                .vendorInAnyOrder(CLIENT_REQUEST, v0, v0, ClientRequest::new, ClientResponse::new, "ClientRequest")
+                        ReplicaSnapshotChunkResponse::new)
+                .vendor(HIGH_WATERMARKS, "HighWatermarks", HighWatermarksRequest::new, HighWatermarksResponse::new)
+                .vendor(TRANSACTION_JOIN, "TransactionJoin", TransactionJoinRequest::new, TransactionJoinResponse::new)
+                .vendor(TRANSACTION_END, "TransactionEnd", TransactionEndRequest::new, TransactionEndResponse::new)
+                .vendor(OPEN_PARTITIONS, "OpenPartitions", OpenPartitionsRequest::new, OpenPartitionsResponse::new)
+                .vendorInAnyOrder(CLIENT_REQUEST, "ClientRequest", ClientRequest::new, ClientResponse::new)
+                .vendorInAnyOrder(OFFSET_RANGES, "OffsetRanges", OffsetRangesRequest::new, OffsetRangesResponse::new)
+                .vendorInAnyOrder(COPY_OFFSETS, "CopyOffsets", CopyOffsetsRequest::new, CopyOffsetsResponse::new)
                 .vendorInAnyOrder(
-                        OFFSET_RANGES, v0, v0, OffsetRangesRequest::new, OffsetRangesResponse::new, "OffsetRanges")
-                .vendorInAnyOrder(
-                        COPY_OFFSETS, v0, v0, CopyOffsetsRequest::new, CopyOffsetsResponse::new, "CopyOffsets")
-                .vendorInAnyOrder(
-                        MIRROR_ACTIVITY,
-                        v0,
-                        v0,
-                        MirrorActivityRequest::new,
-                        MirrorActivityResponse::new,
-                        "MirrorActivity")
-                .vendorInAnyOrder(COPY_ENDS, v0, v0, CopyEndsRequest::new, CopyEndsResponse::new, "CopyEnds")
-                .vendorInAnyOrder(LED_QUEUES, v0, v0, LedQueuesRequest::new, LedQueuesResponse::new, "LedQueues")
-                .vendorInAnyOrder(DEAD_LETTERS, v0, v0, DeadLetterRequest::new, DeadLetterResponse::new, "DeadLetters")
-                .vendorInAnyOrder(BACKUP_STEP, v0, v0, BackupStepRequest::new, BackupStepResponse::new, "BackupStep")
-                .vendorInAnyOrder(REPLICA_LOG, v0, v0, ReplicaLogRequest::new, ReplicaLogResponse::new, "ReplicaLog")
-                .vendorInAnyOrder(MOVE, v0, v0, MoveRequest::new, MoveResponse::new, "MovePartition")
-                .vendorInAnyOrder(SURVIVORS, v0, v0, SurvivorsRequest::new, SurvivorsResponse::new, "Survivors")
-                .vendor(FETCH_METADATA, v0, v0, FetchMetadataRequest::new, FetchMetadataResponse::new, "FetchMetadata")
-                .vendor(CLIENT_NOTICE, v0, v0, ClientNotice::new, ClientNotice::new, "ClientNotice")
-                .vendor(CLIENT_LINK, v0, v0, ClientLink::new, ClientLink::new, "ClientLink")
-                .vendor(EMPTY_TOPICS, v0, v0, EmptyTopicsRequest::new, EmptyTopicsResponse::new, "EmptyTopics")
-                .vendorInAnyOrder(
-                        STORAGE_REPORT, v0, v0, StorageReportRequest::new, StorageReport::new, "StorageReport")
-                .vendor(STORED_BYTES, v0, v0, StoredBytesRequest::new, StoredBytesResponse::new, "StoredBytes")
+                        MIRROR_ACTIVITY, "MirrorActivity", MirrorActivityRequest::new, MirrorActivityResponse::new)
+                .vendorInAnyOrder(COPY_ENDS, "CopyEnds", CopyEndsRequest::new, CopyEndsResponse::new)
+                .vendorInAnyOrder(LED_QUEUES, "LedQueues", LedQueuesRequest::new, LedQueuesResponse::new)
+                .vendorInAnyOrder(DEAD_LETTERS, "DeadLetters", DeadLetterRequest::new, DeadLetterResponse::new)
+                .vendorInAnyOrder(BACKUP_STEP, "BackupStep", BackupStepRequest::new, BackupStepResponse::new)
+                .vendorInAnyOrder(REPLICA_LOG, "ReplicaLog", ReplicaLogRequest::new, ReplicaLogResponse::new)
+                .vendorInAnyOrder(MOVE, "MovePartition", MoveRequest::new, MoveResponse::new)
+                .vendorInAnyOrder(SURVIVORS, "Survivors", SurvivorsRequest::new, SurvivorsResponse::new)
+                .vendor(FETCH_METADATA, "FetchMetadata", FetchMetadataRequest::new, FetchMetadataResponse::new)
+                .vendor(CLIENT_NOTICE, "ClientNotice", ClientNotice::new, ClientNotice::new)
+                .vendor(CLIENT_LINK, "ClientLink", ClientLink::new, ClientLink::new)
+                .vendor(EMPTY_TOPICS, "EmptyTopics", EmptyTopicsRequest::new, EmptyTopicsResponse::new)
+                .vendorInAnyOrder(STORAGE_REPORT, "StorageReport", StorageReportRequest::new, StorageReport::new)
+                .vendor(STORED_BYTES, "StoredBytes", StoredBytesRequest::new, StoredBytesResponse::new)
                 .build();
     }
 }

@@ -42,7 +42,7 @@ public final class TransactionJoinRequest extends ReplicationMessage {
         out.writeString(join.transactionalId());
         out.writeSigned(join.producerId());
         out.writeSigned(join.producerEpoch());
-        TransactionEndRequest.writeParticipant(out, join.participant());
+        TransactionCodecs.writeParticipant(out, join.participant());
         out.writeByte((join.announced() ? ANNOUNCED : 0) | (join.moved() ? MOVED : 0));
     }
 
@@ -52,7 +52,7 @@ public final class TransactionJoinRequest extends ReplicationMessage {
         String transactionalId = in.readString();
         long producerId = in.readSigned();
         short epoch = (short) in.readSigned();
-        Participant participant = TransactionEndRequest.readParticipant(in);
+        Participant participant = TransactionCodecs.readParticipant(in);
         int flags = in.readByte();
         join = new Join(
                 transactionalId, producerId, epoch, participant, (flags & ANNOUNCED) != 0, (flags & MOVED) != 0);

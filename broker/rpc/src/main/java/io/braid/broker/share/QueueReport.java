@@ -1,8 +1,6 @@
 package io.braid.broker.share;
 
 import io.braid.broker.share.QueueStatus.StuckKey;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
 /**
@@ -41,37 +39,5 @@ public record QueueReport(
     /** Returns whether all shards responded, and none has a queue. */
     public boolean isEmpty() {
         return totals.partitions() == 0 && incomplete.isEmpty();
-    }
-
-    public void write(ByteWriter out) {
-        totals.write(out);
-        out.writeList(topics, NamedTotals::write);
-        out.writeList(partitions, (to, one) -> {
-            to.writeString(one.topic());
-            to.writeVarint(one.partition());
-            to.writeSigned(one.startOffset());
-            one.totals().write(to);
-            to.writeString(one.problem());
-        });
-        out.writeList(stuck, (to, one) -> {
-            to.writeString(one.topic());
-            to.writeVarint(one.partition());
-            QueueStatusCodec.writeKey(to, one.key());
-        });
-        out.writeString(incomplete);
-    }
-
-    public static QueueReport read(ByteReader in) {
-        return new QueueReport(
-                QueueTotals.read(in),
-                in.readList(NamedTotals::read),
-                in.readList(from -> new Partition(
-                        from.readString(),
-                        from.readVarint(),
-                        from.readSigned(),
-                        QueueTotals.read(from),
-                        from.readString())),
-                in.readList(from -> new Stuck(from.readString(), from.readVarint(), QueueStatusCodec.readKey(from))),
-                in.readString());
     }
 }

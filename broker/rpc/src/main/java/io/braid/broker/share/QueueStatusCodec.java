@@ -1,6 +1,5 @@
 package io.braid.broker.share;
 
-import io.braid.broker.share.QueueStatus.StuckKey;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
@@ -26,15 +25,15 @@ public final class QueueStatusCodec {
         out.writeUuid(queue.id().topicId());
         out.writeVarint(queue.id().partition());
         out.writeSigned(queue.startOffset());
-        QueueTotals.of(queue).write(out);
-        out.writeList(queue.stuck(), QueueStatusCodec::writeKey);
+        QueueCodecs.writeQueueTotals(out, QueueTotals.of(queue));
+        out.writeList(queue.stuck(), QueueCodecs::writeQueueStatusStuckKey);
         out.writeString(queue.problem());
     }
 
     public static QueueStatus read(ByteReader in, String group) {
         QueueId id = new QueueId(group, in.readUuid(), in.readVarint());
         long startOffset = in.readSigned();
-        QueueTotals counts = QueueTotals.read(in);
+        QueueTotals counts = QueueCodecs.readQueueTotals(in);
         return new QueueStatus(
                 id,
                 startOffset,
@@ -46,21 +45,7 @@ public final class QueueStatusCodec {
                 counts.stuckKeys(),
                 counts.pendingDeadLetters(),
                 counts.deadLetters(),
-                in.readList(QueueStatusCodec::readKey),
+                in.readList(QueueCodecs::readQueueStatusStuckKey),
                 in.readString());
-    }
-
-    public static void writeKey(ByteWriter out, StuckKey key) {
-        out.writeString(key.topic());
-        out.writeString(key.key());
-        out.writeSigned(key.offset());
-        out.writeVarint(key.deliveryCount());
-        out.writeSigned(key.waiting());
-        out.writeSigned(key.retryAtMs());
-    }
-
-    public static StuckKey readKey(ByteReader in) {
-        return new StuckKey(
-                in.readString(), in.readString(), in.readSigned(), in.readVarint(), in.readSigned(), in.readSigned());
     }
 }

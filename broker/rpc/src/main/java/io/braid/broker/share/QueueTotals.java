@@ -1,11 +1,8 @@
 package io.braid.broker.share;
 
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 
 /**
  * The sums over several queues. {@link QueueStatus} explains the fields. Immutable.
@@ -69,34 +66,5 @@ public record QueueTotals(
     /** Returns the age of the oldest unfinished record, if there is one and its timestamp was read. */
     public Optional<Long> oldestAgeMs(long nowMs) {
         return oldestTimestampMs < 0 ? Optional.empty() : Optional.of(Math.max(0, nowMs - oldestTimestampMs));
-    }
-
-    public void write(ByteWriter out) {
-        LongStream.of(
-                        partitions,
-                        backlog,
-                        inFlight,
-                        retrying,
-                        delayed,
-                        oldestTimestampMs,
-                        stuckKeys,
-                        pendingDeadLetters,
-                        deadLetters,
-                        problems)
-                .forEach(out::writeSigned);
-    }
-
-    public static QueueTotals read(ByteReader in) {
-        return new QueueTotals(
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned());
     }
 }

@@ -15,20 +15,9 @@ public record Participant(Kind kind, int id) implements Comparable<Participant> 
     /** The type of a participant. */
     public enum Kind {
         /** A shard with batches of the transaction. */
-        SHARD(0),
+        SHARD,
         /** A partition of {@code __consumer_offsets} with offsets committed in the transaction. */
-        OFFSETS(1);
-
-        private final byte number;
-
-        Kind(int number) {
-            this.number = (byte) number;
-        }
-
-        /** Returns the code used in inter-broker messages. */
-        public byte number() {
-            return number;
-        }
+        OFFSETS
     }
 
     public Participant {

@@ -1,0 +1,62 @@
+package io.braid.generator;
+
+import io.braid.generator.Declaration.Field;
+import io.braid.generator.Declaration.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Emits the Java type of a message, record or enum, with its nested types. */
+record ClassEmitter(Types types, Declaration type, JavaSource out) {
+    void emit() {
+        switch (type.kind) {
+            case MESSAGE -> messageClass();
+            case RECORD -> recordClass();
+            case ENUM -> enumClass();
+            case CUSTOM -> throw new IllegalStateException("custom types are hand-written");
+        }
+        type.javaMembers.forEach(
+                member -> out.member(member.comments(), member.text().split("\n", -1)));
+        type.nested.stream().filter(nested -> !nested.external).forEach(nested -> new ClassEmitter(types, nested, out)
+                .emit());
+        out.add("}");
+    }
+
+    private void messageClass() {
+        out.member(
+                type.line.comments(),
+                "public %s class %s extends %s {"
+                        .formatted(type.isAbstract ? "abstract" : "final", type.name, type.base));
+        String access = type.isAbstract ? "" : "private "; // Subclasses assign inherited fields.
+        for (Field field : type.fields) {
+            out.add("%s%s %s = %s;".formatted(access, types.of(field).java(), field.name(), types.initial(field)));
+        }
+        new CreatorEmitter(types, type, out).emitForMessage();
+        for (Field field : type.fields) {
+            if (!field.is(Modifier.HIDDEN)) {
+                out.member(field.line().comments(), "public " + types.of(field).java() + " " + field.name() + "() {");
+                out.add("return " + field.name() + ";", "}");
+            }
+        }
+        new EncodingEmitter(types, type, out).emit();
+        String values =
+                JavaSource.join(types.allFields(type), field -> field.name() + "=\" + " + field.name() + " + \"");
+        out.override("public String toString() {", "return getClass().getSimpleName() + \"(" + values + ")\";", "}");
+    }
+
+    private void recordClass() {
+        List<String> comments = new ArrayList<>(type.line.comments());
+        for (Field field : type.fields) {
+            if (!field.line().comments().isEmpty()) {
+                comments.add("@param " + field.name() + " "
+                        + String.join(" ", field.line().comments()));
+            }
+        }
+        out.member(comments, "public record " + type.name + "(" + types.parameters(type.fields) + ") {");
+        new CreatorEmitter(types, type, out).emitForRecord();
+    }
+
+    private void enumClass() {
+        out.member(type.line.comments(), "public enum " + type.name + " {");
+        type.constants.forEach(constant -> out.member(constant.line().comments(), constant.name() + ","));
+    }
+}
