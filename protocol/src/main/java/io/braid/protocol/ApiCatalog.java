@@ -154,7 +154,8 @@ public final class ApiCatalog {
             return new ApiCatalog(new TreeMap<>(apis));
         }
 
-        private Builder add(Api api) {
+        /** Adds a request type of another catalog. */
+        public Builder add(Api api) {
             if (apis.putIfAbsent(api.key(), api) != null) {
                 throw new IllegalArgumentException("key " + api.key() + " was added twice");
             }

@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.admin.ApiVersionsHandler;
 import io.braid.broker.admin.DescribeQuorumHandler;
 import io.braid.broker.audit.ChangeAudit;
@@ -46,7 +45,6 @@ final class ControllerTools implements MetadataSource {
     /** Returns the handlers. They close connections until the cluster exists, which makes clients retry. */
     ControllerServer.KafkaApis apis() {
         int nodeId = config.node().nodeId();
-        Authorizer all = Authorizer.ALLOW_ALL;
         HandlerTable.Builder builder = HandlerTable.builder()
                 .kafkaWithCatalog(ApiKeys.API_VERSIONS, catalog -> new ApiVersionsHandler(catalog, nodeId, this))
                 .kafka(
@@ -55,12 +53,12 @@ final class ControllerTools implements MetadataSource {
                                 .node()
                                 .info()
                                 .leaderId()))
-                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(all, this::quorum, System::currentTimeMillis))
-                .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(this, all))
-                .kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(this, all));
-        new VoterChanges(this, all, change -> send(change, AlterQuorumResponse.class)).addTo(builder);
+                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(this::quorum, System::currentTimeMillis))
+                .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(this))
+                .kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(this));
+        new VoterChanges(this, change -> send(change, AlterQuorumResponse.class)).addTo(builder);
         BrokerOnlyHandler.addTo(builder);
-        HandlerTable table = builder.build();
+        HandlerTable table = builder.build(HandlerTable.Guard.NONE);
         RequestHandler audited = new ChangeAudit(table);
         return new ControllerServer.KafkaApis(table.catalog(), request -> {
             if (controller == null || image().clusterId().isEmpty()) {

@@ -21,6 +21,7 @@ import io.braid.broker.coordinator.ShardCoordinatorLog;
 import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.delegation.TokenHandlers;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.fetch.SessionRejections;
@@ -95,8 +96,6 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
-import io.braid.protocol.watch.MetadataWatchRequest;
-import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
@@ -360,7 +359,7 @@ final class NodeHandlers implements AutoCloseable {
                         gateways.listeners(),
                         background)
                 .addTo(builder);
-        new VoterChanges(metadata, authorizer, metadata::alterQuorum).addTo(builder);
+        new VoterChanges(metadata, metadata::alterQuorum).addTo(builder);
         new DescribeBalancerHandler(metadata, authorizer, metadata::describeBalancer).addTo(builder);
         mirroring = new Mirroring(
                 new Mirroring.Node(
@@ -386,21 +385,9 @@ final class NodeHandlers implements AutoCloseable {
         storage = new StorageHandler(local, authorizer, peers, background);
         storage.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background, GatewayView.of(config));
+        builder.vendor(WatchApi.api(WatchApi.KEY), watch);
         builder.vendor(
-                WatchApi.KEY,
-                WatchApi.VERSION,
-                WatchApi.VERSION,
-                MetadataWatchRequest::new,
-                MetadataWatchResponse::new,
-                WatchApi.NAME,
-                watch);
-        builder.vendor(
-                WatchApi.DIRECT_KEY,
-                WatchApi.VERSION,
-                WatchApi.VERSION,
-                MetadataWatchRequest::new,
-                MetadataWatchResponse::new,
-                WatchApi.DIRECT_NAME,
+                WatchApi.api(WatchApi.DIRECT_KEY),
                 new DirectBrokersHandler(metadata, authorizer, DirectBrokersHandler.listeners(config)));
         Duration sessionTimeout = Duration.ofMillis(config.quorum().sessionTimeoutMs());
         new FeedHandlers(
@@ -414,10 +401,10 @@ final class NodeHandlers implements AutoCloseable {
                         background,
                         readers)
                 .addTo(builder);
-        builder.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(metadata, authorizer))
-                .vendor(PageApis.api(PageApis.QUOTAS), new QuotasPageHandler(metadata, authorizer, background))
-                .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(metadata, authorizer));
-        sasl = SaslHandlers.of(config, metadata, authorizer);
+        builder.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(metadata))
+                .vendor(PageApis.api(PageApis.QUOTAS), new QuotasPageHandler(metadata, background))
+                .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(metadata));
+        sasl = SaslHandlers.of(config, metadata);
         sasl.addTo(builder);
         new TokenHandlers(config.values(), metadata, authorizer, background).addTo(builder);
         PushedMetrics pushed = new PushedMetrics(
@@ -434,7 +421,7 @@ final class NodeHandlers implements AutoCloseable {
                         telemetry.pushHandler()::rejectedPushes,
                         telemetry.pushHandler()::droppedSeries,
                         telemetry.pushed()::writeTo));
-        table = builder.build();
+        table = builder.build(ApiDescriptors.guard(authorizer));
         responses = new ResponseLimits(clients.responses(), table);
         throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
     }
@@ -445,8 +432,7 @@ final class NodeHandlers implements AutoCloseable {
 
     /** Returns the handler chain for clients: response limits, listing queue, audit, quotas, and the handler table. */
     RequestHandler clientHandler() {
-        return responses.before(
-                new ListingQueue(QueueOperations.limit(StorageHandler.limit(new ChangeAudit(throttle)))));
+        return responses.before(ListingQueue.before(new ChangeAudit(throttle)));
     }
 
     ClientMemory clients() {

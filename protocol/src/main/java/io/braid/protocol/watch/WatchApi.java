@@ -1,5 +1,6 @@
 package io.braid.protocol.watch;
 
+import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 
 /** The key and the limits of the metadata watch. */
@@ -26,7 +27,13 @@ public final class WatchApi {
     /** The maximum time that a broker keeps a watch pending, in milliseconds. */
     public static final int MAX_WAIT_MS = 60_000;
 
+    public static final ApiCatalog CATALOG = addTo(ApiCatalog.builder()).build();
+
     private WatchApi() {}
+
+    public static Api api(short key) {
+        return CATALOG.api(key).orElseThrow();
+    }
 
     /** Adds both APIs to a client's catalog. */
     public static ApiCatalog.Builder addTo(ApiCatalog.Builder catalog) {

@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
 import io.braid.broker.handler.MetadataSource;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,13 +26,11 @@ final class AclsPageHandler implements RespondingHandler<ListPageRequest, ListPa
     static final int PAGE = 10_000;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final boolean enabled;
     private final Executor background;
 
-    AclsPageHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+    AclsPageHandler(MetadataSource metadata, boolean enabled, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.enabled = enabled;
         this.background = background;
     }
@@ -46,13 +42,10 @@ final class AclsPageHandler implements RespondingHandler<ListPageRequest, ListPa
 
     @Override
     public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(respondNow(caller, version, request));
+        return CompletableFuture.completedFuture(respondNow(version, request));
     }
 
-    private ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
-        }
+    private ListPageResponse respondNow(short version, ListPageRequest request) {
         if (!enabled) {
             return failure(version, request, Errors.SECURITY_DISABLED);
         }

@@ -99,12 +99,8 @@ public record AdminHandlers(
                         new DescribeTopicPartitionsHandler(
                                 views, authorizer, node.requests().maxDescribedPartitions(), background))
                 .kafka(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(views, authorizer))
-                .kafka(
-                        ApiKeys.DESCRIBE_QUORUM,
-                        new DescribeQuorumHandler(authorizer, quorum, System::currentTimeMillis))
-                .kafka(
-                        ApiKeys.DESCRIBE_LOG_DIRS,
-                        new DescribeLogDirsHandler(nodeId, metadata, authorizer, logDirs, background))
+                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum, System::currentTimeMillis))
+                .kafka(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(nodeId, metadata, logDirs, background))
                 .vendor(
                         PageApis.api(PageApis.TOPIC_SUMS),
                         new TopicSumsHandler(nodeId, metadata, authorizer, logDirs, background))
@@ -122,23 +118,19 @@ public record AdminHandlers(
                 .kafka(ApiKeys.DESCRIBE_CONFIGS, new DescribeConfigsHandler(metadata, authorizer, configs))
                 .kafka(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new IncrementalAlterConfigsHandler(alterer))
                 .kafka(ApiKeys.ALTER_CONFIGS, new AlterConfigsHandler(alterer))
-                .kafka(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(metadata, authorizer, background))
+                .kafka(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(metadata, background))
                 .kafka(
                         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-                        new AlterPartitionReassignmentsHandler(metadata, authorizer, policy, background))
+                        new AlterPartitionReassignmentsHandler(metadata, policy, background))
                 .kafka(
                         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                        new ListPartitionReassignmentsHandler(metadata, authorizer, background))
-                .kafka(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(metadata, authorizer, background))
+                        new ListPartitionReassignmentsHandler(metadata, background))
+                .kafka(ApiKeys.ELECT_LEADERS, new ElectLeadersHandler(metadata, background))
                 .kafka(ApiKeys.INIT_PRODUCER_ID, 0, INIT_PRODUCER_ID_VERSIONS, producers)
-                .kafka(
-                        ApiKeys.DESCRIBE_ACLS,
-                        new DescribeAclsHandler(metadata, authorizer, access.enabled(), background))
-                .vendor(
-                        PageApis.api(PageApis.ACLS),
-                        new AclsPageHandler(metadata, authorizer, access.enabled(), background))
-                .kafka(ApiKeys.CREATE_ACLS, new CreateAclsHandler(metadata, authorizer, access.enabled()))
-                .kafka(ApiKeys.DELETE_ACLS, new DeleteAclsHandler(metadata, authorizer, access.enabled(), background));
+                .kafka(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler(metadata, access.enabled(), background))
+                .vendor(PageApis.api(PageApis.ACLS), new AclsPageHandler(metadata, access.enabled(), background))
+                .kafka(ApiKeys.CREATE_ACLS, new CreateAclsHandler(metadata, access.enabled()))
+                .kafka(ApiKeys.DELETE_ACLS, new DeleteAclsHandler(metadata, access.enabled(), background));
     }
 
     /** Returns whether a Metadata request may auto-create the topic. A local topic would keep a link from copying its name. */

@@ -31,21 +31,16 @@ import org.apache.kafka.common.resource.ResourceType;
 public final class CreateAclsHandler implements RespondingHandler<CreateAclsRequestData, CreateAclsResponseData> {
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final boolean enabled;
 
-    public CreateAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled) {
+    public CreateAclsHandler(MetadataSource metadata, boolean enabled) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.enabled = enabled;
     }
 
     @Override
     public CompletableFuture<CreateAclsResponseData> respond(
             Caller caller, short version, CreateAclsRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (!enabled) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
         }

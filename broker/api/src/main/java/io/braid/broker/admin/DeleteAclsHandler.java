@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
 import io.braid.broker.handler.ChargingHandler;
@@ -21,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
@@ -48,13 +46,11 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
             .thenComparing(acl -> acl.entry().permissionType());
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final boolean enabled;
     private final Executor background;
 
-    public DeleteAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+    public DeleteAclsHandler(MetadataSource metadata, boolean enabled, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.enabled = enabled;
         this.background = background;
     }
@@ -62,9 +58,6 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
     @Override
     public CompletableFuture<DeleteAclsResponseData> respond(
             Caller caller, short version, DeleteAclsRequestData request, ResponseMemory memory) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (!enabled) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
         }

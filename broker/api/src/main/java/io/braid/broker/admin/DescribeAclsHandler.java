@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
 import io.braid.broker.handler.MetadataSource;
@@ -10,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,13 +21,11 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 public final class DescribeAclsHandler implements RespondingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final boolean enabled;
     private final Executor background;
 
-    public DescribeAclsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+    public DescribeAclsHandler(MetadataSource metadata, boolean enabled, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.enabled = enabled;
         this.background = background;
     }
@@ -42,13 +38,10 @@ public final class DescribeAclsHandler implements RespondingHandler<DescribeAcls
     @Override
     public CompletableFuture<DescribeAclsResponseData> respond(
             Caller caller, short version, DescribeAclsRequestData request) {
-        return CompletableFuture.completedFuture(respondNow(caller, version, request));
+        return CompletableFuture.completedFuture(respondNow(version, request));
     }
 
-    private DescribeAclsResponseData respondNow(Caller caller, short version, DescribeAclsRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
-        }
+    private DescribeAclsResponseData respondNow(short version, DescribeAclsRequestData request) {
         if (!enabled) {
             return failure(version, request, Errors.SECURITY_DISABLED);
         }

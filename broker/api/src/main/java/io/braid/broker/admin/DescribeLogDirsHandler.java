@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.MetadataSource;
@@ -20,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
@@ -42,16 +40,13 @@ public final class DescribeLogDirsHandler
 
     private final int nodeId;
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final LogDirs logDirs;
     private final Executor background;
 
     /** Creates a handler that builds its responses on {@code background}. */
-    public DescribeLogDirsHandler(
-            int nodeId, MetadataSource metadata, Authorizer authorizer, LogDirs logDirs, Executor background) {
+    public DescribeLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor background) {
         this.nodeId = nodeId;
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.logDirs = logDirs;
         this.background = background;
     }
@@ -64,9 +59,6 @@ public final class DescribeLogDirsHandler
     @Override
     public CompletableFuture<DescribeLogDirsResponseData> respond(
             Caller caller, short version, DescribeLogDirsRequestData request, ResponseMemory memory) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         Map<Integer, ShardTopics> byShard = new LinkedHashMap<>();
         List<CompletableFuture<Void>> reads = new ArrayList<>();

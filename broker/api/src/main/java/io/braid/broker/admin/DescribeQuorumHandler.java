@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.quorum.message.QuorumInfo;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -32,7 +30,6 @@ public final class DescribeQuorumHandler
     private static final String RAFT_LISTENER = "RAFT";
     private static final short FIRST_VERSION_WITH_NODES = 2;
 
-    private final Authorizer authorizer;
     private final Supplier<CompletableFuture<QuorumInfo>> quorum;
     private final LongSupplier nowMs;
 
@@ -40,19 +37,14 @@ public final class DescribeQuorumHandler
      * @param quorum queries the active controller for the state of the quorum
      * @param nowMs wall-clock time in milliseconds
      */
-    public DescribeQuorumHandler(
-            Authorizer authorizer, Supplier<CompletableFuture<QuorumInfo>> quorum, LongSupplier nowMs) {
+    public DescribeQuorumHandler(Supplier<CompletableFuture<QuorumInfo>> quorum, LongSupplier nowMs) {
         this.nowMs = nowMs;
-        this.authorizer = authorizer;
         this.quorum = quorum;
     }
 
     @Override
     public CompletableFuture<DescribeQuorumResponseData> respond(
             Caller caller, short version, DescribeQuorumRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (!isForMetadataPartition(request)) {
             return CompletableFuture.completedFuture(unknownPartitions(request));
         }

@@ -1,6 +1,5 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.handler.ChargingHandler;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
@@ -33,13 +31,11 @@ public final class ListConfigResourcesHandler
     private static final int ROW_BYTES = 72;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final Executor background;
 
     /** @param background builds the responses, which may list all topics */
-    public ListConfigResourcesHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public ListConfigResourcesHandler(MetadataSource metadata, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.background = background;
     }
 
@@ -51,9 +47,6 @@ public final class ListConfigResourcesHandler
     @Override
     public CompletableFuture<ListConfigResourcesResponseData> respond(
             Caller caller, short version, ListConfigResourcesRequestData request, ResponseMemory memory) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         Set<ConfigResource.Type> types = types(version, request);
         if (types.contains(ConfigResource.Type.UNKNOWN)) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.UNSUPPORTED_VERSION));

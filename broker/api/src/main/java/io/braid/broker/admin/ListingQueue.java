@@ -1,12 +1,13 @@
 package io.braid.broker.admin;
 
+import io.braid.broker.descriptor.ApiDescriptor.Listing;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import java.util.ArrayDeque;
-import java.util.Set;
+import java.util.EnumSet;
 import java.util.concurrent.RejectedExecutionException;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Limits how many responses of some APIs are built concurrently, because they are
@@ -17,25 +18,29 @@ public final class ListingQueue implements RequestHandler {
     static final int MAX_RUNNING = 2;
 
     private final RequestHandler next;
-    private final Set<Short> apiKeys;
+    private final Listing listing;
 
     // Guarded by this.
     private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
     private int running;
 
-    /** Limits ListGroups, ListTransactions and DescribeLogDirs. */
-    public ListingQueue(RequestHandler next) {
-        this(next, Set.of(ApiKeys.LIST_GROUPS.id, ApiKeys.LIST_TRANSACTIONS.id, ApiKeys.DESCRIBE_LOG_DIRS.id));
+    private ListingQueue(RequestHandler next, Listing listing) {
+        this.listing = listing;
+        this.next = next;
     }
 
-    public ListingQueue(RequestHandler next, Set<Short> apiKeys) {
-        this.apiKeys = Set.copyOf(apiKeys);
-        this.next = next;
+    /** Returns a handler that has a separate queue for each kind of listing. */
+    public static RequestHandler before(RequestHandler next) {
+        RequestHandler chain = next;
+        for (Listing listing : EnumSet.complementOf(EnumSet.of(Listing.UNQUEUED))) {
+            chain = new ListingQueue(chain, listing);
+        }
+        return chain;
     }
 
     @Override
     public void handle(RequestContext request) {
-        if (!apiKeys.contains(request.apiKey())) {
+        if (ApiDescriptors.of(request.apiKey()).listing() != listing) {
             next.handle(request);
         } else if (startsOrWaits(request)) {
             start(request);

@@ -1,24 +1,20 @@
 package io.braid.broker.admin;
 
-import io.braid.broker.feed.FeedApis;
+import io.braid.broker.descriptor.ApiDescriptor.Limit;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.metadata.MetadataHandler;
-import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
-import io.braid.protocol.page.PageApis;
-import io.braid.protocol.scan.ScanApis;
-import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -33,62 +29,6 @@ public final class ResponseLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseLimits.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** APIs whose clients retry after {@link Errors#COORDINATOR_LOAD_IN_PROGRESS}, but not after a timeout. */
-    private static final BitSet COORDINATOR_APIS = keys(
-            ApiKeys.OFFSET_FETCH.id,
-            ApiKeys.DESCRIBE_GROUPS.id,
-            ApiKeys.CONSUMER_GROUP_DESCRIBE.id,
-            ApiKeys.STREAMS_GROUP_HEARTBEAT.id,
-            ApiKeys.STREAMS_GROUP_DESCRIBE.id,
-            ApiKeys.SHARE_GROUP_DESCRIBE.id,
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS.id,
-            ApiKeys.LIST_GROUPS.id,
-            ApiKeys.LIST_TRANSACTIONS.id,
-            ApiKeys.DESCRIBE_TRANSACTIONS.id,
-            ScanApis.RESUME_POINTS,
-            PageApis.GROUPS,
-            PageApis.GROUP_MEMBERS,
-            PageApis.GROUP_PARTITIONS,
-            PageApis.TRANSACTIONS);
-
-    private static final BitSet MEASURED = keys(
-            ApiKeys.DESCRIBE_CONFIGS.id,
-            ApiKeys.LIST_CONFIG_RESOURCES.id,
-            ApiKeys.DESCRIBE_TOPIC_PARTITIONS.id,
-            ApiKeys.DESCRIBE_LOG_DIRS.id,
-            ApiKeys.DESCRIBE_PRODUCERS.id,
-            ApiKeys.DESCRIBE_ACLS.id,
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS.id,
-            ApiKeys.DESCRIBE_DELEGATION_TOKEN.id,
-            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS.id,
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS.id,
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id,
-            ApiKeys.ELECT_LEADERS.id,
-            FeedApis.PARTITION_CHANGES,
-            FeedApis.SHARD_PARTITIONS,
-            FeedApis.OFFSET_CHANGES,
-            FeedApis.TOPIC_CHANGES,
-            FeedApis.RULES,
-            ScanApis.LOCATE_OFFSETS,
-            ScanApis.LIST_MATCHES,
-            OperatorApis.DESCRIBE_BALANCER,
-            OperatorApis.DESCRIBE_STORAGE,
-            OperatorApis.UPLOAD_SHARDS,
-            OperatorApis.LIST_QUEUES,
-            OperatorApis.DESCRIBE_QUEUES,
-            OperatorApis.REDRIVE_QUEUES,
-            OperatorApis.LIST_BACKUPS,
-            PageApis.TOPIC_SUMS,
-            PageApis.ACLS,
-            PageApis.QUOTAS);
-
-    /**
-     * APIs whose handlers enforce the limits themselves, because the response is too large to measure twice or reports
-     * completed changes.
-     */
-    private static final BitSet SELF_LIMITED =
-            keys(ApiKeys.METADATA.id, ApiKeys.CREATE_TOPICS.id, ApiKeys.DELETE_ACLS.id);
-
     private final ResponseBudget budget;
     private final HandlerTable handlers;
     private final AtomicLong warnedNs = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NS);
@@ -102,35 +42,26 @@ public final class ResponseLimits {
     /** Returns a handler that limits the responses of the next one. Requests may pass through several of these. */
     public RequestHandler before(RequestHandler next) {
         return request -> {
-            short key = request.apiKey();
-            if ((COORDINATOR_APIS.get(key) || MEASURED.get(key) || SELF_LIMITED.get(key))
-                    && request.responseGuard().isEmpty()) {
-                request.guardResponse(new LimitedResponse(request));
+            Limit limit = ApiDescriptors.of(request.apiKey()).limit();
+            if (limit != Limit.BOUNDED && request.responseGuard().isEmpty()) {
+                request.guardResponse(new LimitedResponse(request, limit));
             }
             next.handle(request);
         };
     }
 
-    private static BitSet keys(short... ids) {
-        BitSet keys = new BitSet();
-        for (short id : ids) {
-            keys.set(id);
-        }
-        return keys;
-    }
-
     private final class LimitedResponse extends ResponseMemory {
         private final RequestContext request;
+        private final Limit limit;
 
-        LimitedResponse(RequestContext request) {
+        LimitedResponse(RequestContext request, Limit limit) {
             super(
                     budget,
                     request.principal(),
                     request.isForwarded(),
-                    COORDINATOR_APIS.get(request.apiKey())
-                            ? Errors.COORDINATOR_LOAD_IN_PROGRESS
-                            : Errors.REQUEST_TIMED_OUT);
+                    limit == Limit.COORDINATOR ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.REQUEST_TIMED_OUT);
             this.request = request;
+            this.limit = limit;
         }
 
         @Override
@@ -139,7 +70,7 @@ public final class ResponseLimits {
             if (earlier.isPresent()) {
                 return rejected(earlier.get());
             }
-            if (SELF_LIMITED.get(request.apiKey())) {
+            if (limit == Limit.SELF_LIMITED) {
                 return Optional.of(response);
             }
             try {

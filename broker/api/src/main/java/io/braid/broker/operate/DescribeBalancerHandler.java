@@ -38,9 +38,6 @@ public record DescribeBalancerHandler(
     @Override
     public CompletableFuture<DescribeBalancerResponse> respond(
             Caller caller, short version, DescribeBalancerRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (metadata.image().metadataVersion() < MetadataVersion.PARTITION_MOVES) {
             return CompletableFuture.completedFuture(new DescribeBalancerResponse(UNSUPPORTED));
         }

@@ -1,6 +1,5 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -19,16 +17,12 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param background reads the metrics, some of which query the file system
  */
-record DescribeHealthHandler(
-        MetadataSource metadata, Authorizer authorizer, Supplier<List<HealthIssue>> issues, Executor background)
+record DescribeHealthHandler(MetadataSource metadata, Supplier<List<HealthIssue>> issues, Executor background)
         implements RespondingHandler<DescribeHealthRequest, DescribeHealthResponse> {
 
     @Override
     public CompletableFuture<DescribeHealthResponse> respond(
             Caller caller, short version, DescribeHealthRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         long imageVersion = metadata.image().version();
         return CompletableFuture.supplyAsync(() -> new DescribeHealthResponse(imageVersion, issues.get()), background);
     }

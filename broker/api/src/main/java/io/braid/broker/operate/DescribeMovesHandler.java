@@ -59,9 +59,6 @@ public final class DescribeMovesHandler implements RespondingHandler<DescribeMov
     @Override
     public CompletableFuture<DescribeMovesResponse> respond(
             Caller caller, short version, DescribeMovesRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         Predicate<TopicImage> visible =
                 topic -> authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, topic.name());

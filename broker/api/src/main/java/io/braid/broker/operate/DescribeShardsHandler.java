@@ -54,9 +54,6 @@ public final class DescribeShardsHandler implements RespondingHandler<DescribeSh
     @Override
     public CompletableFuture<DescribeShardsResponse> respond(
             Caller caller, short version, DescribeShardsRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         Set<Integer> pools = new HashSet<>();
         if (!request.topic().isEmpty()) {

@@ -1,6 +1,5 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -16,7 +15,6 @@ import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -33,21 +31,16 @@ public final class OperatorCommandHandler implements RespondingHandler<SubmitCom
             Command.UnregisterBroker.class);
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final PoolPolicy policy;
 
-    public OperatorCommandHandler(MetadataSource metadata, Authorizer authorizer, PoolPolicy policy) {
+    public OperatorCommandHandler(MetadataSource metadata, PoolPolicy policy) {
         this.policy = policy;
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<SubmitCommandResponse> respond(
             Caller caller, short version, SubmitCommandRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         Command command;
         try {
             command = CommandCodec.decode(request.proposal()).command();

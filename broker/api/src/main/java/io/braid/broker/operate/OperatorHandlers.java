@@ -50,15 +50,12 @@ public record OperatorHandlers(
     public void addTo(HandlerTable.Builder table) {
         add(table, OperatorApis.DESCRIBE_SHARDS, new DescribeShardsHandler(metadata, authorizer, gateways, background));
         add(table, OperatorApis.DESCRIBE_MOVES, new DescribeMovesHandler(metadata, authorizer, copies, background));
-        add(table, OperatorApis.SHARD_STATS, new ShardStatsHandler(nodeId, authorizer, shards));
-        add(
-                table,
-                OperatorApis.RESTART_CHECK,
-                new RestartCheckHandler(metadata, authorizer, minInSync, quorum, background));
-        add(table, OperatorApis.DESCRIBE_HEALTH, new DescribeHealthHandler(metadata, authorizer, health, background));
-        add(table, OperatorApis.SUBMIT_COMMAND, new OperatorCommandHandler(metadata, authorizer, pools));
-        table.kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(metadata, authorizer))
-                .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(metadata, authorizer));
+        add(table, OperatorApis.SHARD_STATS, new ShardStatsHandler(nodeId, shards));
+        add(table, OperatorApis.RESTART_CHECK, new RestartCheckHandler(metadata, minInSync, quorum, background));
+        add(table, OperatorApis.DESCRIBE_HEALTH, new DescribeHealthHandler(metadata, health, background));
+        add(table, OperatorApis.SUBMIT_COMMAND, new OperatorCommandHandler(metadata, pools));
+        table.kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(metadata))
+                .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(metadata));
     }
 
     private static void add(HandlerTable.Builder table, short key, ApiHandler handler) {

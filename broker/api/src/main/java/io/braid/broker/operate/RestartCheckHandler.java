@@ -1,6 +1,5 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -24,7 +22,6 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class RestartCheckHandler implements RespondingHandler<RestartCheckRequest, RestartCheckResponse> {
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final ToIntBiFunction<ClusterImage, TopicImage> minInSync;
     private final Supplier<CompletableFuture<QuorumInfo>> quorum;
     private final Executor background;
@@ -38,12 +35,10 @@ public final class RestartCheckHandler implements RespondingHandler<RestartCheck
      */
     public RestartCheckHandler(
             MetadataSource metadata,
-            Authorizer authorizer,
             ToIntBiFunction<ClusterImage, TopicImage> minInSync,
             Supplier<CompletableFuture<QuorumInfo>> quorum,
             Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.minInSync = minInSync;
         this.quorum = quorum;
         this.background = background;
@@ -51,9 +46,6 @@ public final class RestartCheckHandler implements RespondingHandler<RestartCheck
 
     @Override
     public CompletableFuture<RestartCheckResponse> respond(Caller caller, short version, RestartCheckRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         return quorum.get()
                 .handle((info, failure) -> failure == null ? Optional.of(info) : Optional.<QuorumInfo>empty())
                 .thenApplyAsync(

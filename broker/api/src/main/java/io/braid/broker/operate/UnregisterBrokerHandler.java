@@ -1,12 +1,10 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,19 +16,14 @@ import org.apache.kafka.common.protocol.Errors;
 public final class UnregisterBrokerHandler
         implements RespondingHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    public UnregisterBrokerHandler(MetadataSource metadata, Authorizer authorizer) {
+    public UnregisterBrokerHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<UnregisterBrokerResponseData> respond(
             Caller caller, short version, UnregisterBrokerRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         return metadata.submit(new Command.UnregisterBroker(request.brokerId()))
                 .thenApply(result -> new UnregisterBrokerResponseData()
                         .setErrorCode(result.error().code())

@@ -1,6 +1,5 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataFeature;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
@@ -35,19 +33,14 @@ public final class UpdateFeaturesHandler
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    public UpdateFeaturesHandler(MetadataSource metadata, Authorizer authorizer) {
+    public UpdateFeaturesHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<UpdateFeaturesResponseData> respond(
             Caller caller, short version, UpdateFeaturesRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (request.featureUpdates().isEmpty()) {
             return CompletableFuture.completedFuture(response(version, request, Errors.NONE, ""));
         }

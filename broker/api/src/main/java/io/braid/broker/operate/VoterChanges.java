@@ -1,6 +1,5 @@
 package io.braid.broker.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.QuorumVoter;
@@ -13,7 +12,6 @@ import io.braid.quorum.message.AlterQuorumResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterRequestData.Listener;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
@@ -31,9 +29,7 @@ import org.apache.kafka.common.requests.ApiError;
  * @param quorum sends a change to the active controller
  */
 public record VoterChanges(
-        MetadataSource metadata,
-        Authorizer authorizer,
-        Function<AlterQuorumRequest, CompletableFuture<AlterQuorumResponse>> quorum) {
+        MetadataSource metadata, Function<AlterQuorumRequest, CompletableFuture<AlterQuorumResponse>> quorum) {
     /** The name of the endpoint for Raft traffic, as DescribeQuorum reports it. */
     private static final String RAFT_LISTENER = "RAFT";
 
@@ -44,10 +40,7 @@ public record VoterChanges(
     }
 
     /** @param clusterId the cluster that the client expects, or null */
-    private Optional<ApiError> rejection(Caller caller, String clusterId) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return Optional.of(new ApiError(Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
+    private Optional<ApiError> rejection(String clusterId) {
         String actual = metadata.image().clusterId();
         return clusterId == null || clusterId.equals(actual)
                 ? Optional.empty()
@@ -111,7 +104,7 @@ public record VoterChanges(
         @Override
         public CompletableFuture<AddRaftVoterResponseData> respond(
                 Caller caller, short version, AddRaftVoterRequestData request) {
-            return changes.rejection(caller, request.clusterId())
+            return changes.rejection(request.clusterId())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> changes.add(request))
                     .thenApply(Add::response);
@@ -134,7 +127,7 @@ public record VoterChanges(
         @Override
         public CompletableFuture<RemoveRaftVoterResponseData> respond(
                 Caller caller, short version, RemoveRaftVoterRequestData request) {
-            return changes.rejection(caller, request.clusterId())
+            return changes.rejection(request.clusterId())
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> changes.remove(request.voterId()))
                     .thenApply(Remove::response);

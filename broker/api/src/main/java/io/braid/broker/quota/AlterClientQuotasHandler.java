@@ -1,6 +1,5 @@
 package io.braid.broker.quota;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
@@ -33,19 +31,14 @@ import org.apache.kafka.common.requests.ApiError;
 public final class AlterClientQuotasHandler
         implements RespondingHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    public AlterClientQuotasHandler(MetadataSource metadata, Authorizer authorizer) {
+    public AlterClientQuotasHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<AlterClientQuotasResponseData> respond(
             Caller caller, short version, AlterClientQuotasRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER_CONFIGS)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
         List<ConfigChange> changes = new ArrayList<>();
         List<AlterClientQuotasResponseData.EntryData> submitted = new ArrayList<>();

@@ -1,13 +1,11 @@
 package io.braid.broker.quota;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.Configs;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -26,19 +24,14 @@ public final class DescribeClientQuotasHandler
             Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, QuotaEntity.TOPIC_PREFIX);
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    public DescribeClientQuotasHandler(MetadataSource metadata, Authorizer authorizer) {
+    public DescribeClientQuotasHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<DescribeClientQuotasResponseData> respond(
             Caller caller, short version, DescribeClientQuotasRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         DescribeClientQuotasResponseData response = new DescribeClientQuotasResponseData();
         try {
             QuotaFilter filter = QuotaFilter.of(request);

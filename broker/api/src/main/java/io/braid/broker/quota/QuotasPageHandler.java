@@ -1,6 +1,5 @@
 package io.braid.broker.quota;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
@@ -13,7 +12,6 @@ import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -26,12 +24,10 @@ public final class QuotasPageHandler implements RespondingHandler<ListPageReques
     static final int PAGE = 10_000;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final Executor background;
 
-    public QuotasPageHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public QuotasPageHandler(MetadataSource metadata, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.background = background;
     }
 
@@ -44,13 +40,10 @@ public final class QuotasPageHandler implements RespondingHandler<ListPageReques
 
     @Override
     public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(respondNow(caller, version, request));
+        return CompletableFuture.completedFuture(respondNow(version, request));
     }
 
-    private ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE_CONFIGS)) {
-            return failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED);
-        }
+    private ListPageResponse respondNow(short version, ListPageRequest request) {
         QuotaFilter filter;
         try {
             filter = QuotaFilter.of((DescribeClientQuotasRequestData) request.request());

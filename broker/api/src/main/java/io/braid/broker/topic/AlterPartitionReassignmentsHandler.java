@@ -1,6 +1,5 @@
 package io.braid.broker.topic;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.CommandItems;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
@@ -44,14 +42,11 @@ public final class AlterPartitionReassignmentsHandler
     private record Pending(MoveStep step, ReassignablePartitionResponse result) {}
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final PoolPolicy policy;
     private final Executor background;
 
-    public AlterPartitionReassignmentsHandler(
-            MetadataSource metadata, Authorizer authorizer, PoolPolicy policy, Executor background) {
+    public AlterPartitionReassignmentsHandler(MetadataSource metadata, PoolPolicy policy, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.policy = policy;
         this.background = background;
     }
@@ -59,9 +54,6 @@ public final class AlterPartitionReassignmentsHandler
     @Override
     public CompletableFuture<AlterPartitionReassignmentsResponseData> respond(
             Caller caller, short version, AlterPartitionReassignmentsRequestData request, ResponseMemory memory) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         AlterPartitionReassignmentsResponseData response = new AlterPartitionReassignmentsResponseData()
                 .setErrorMessage(null)

@@ -1,6 +1,5 @@
 package io.braid.broker.topic;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.Deadline;
@@ -19,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
@@ -42,22 +40,17 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
     private static final int MESSAGE_BYTES = 96;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final Executor background;
 
     /** @param background serves requests for all partitions */
-    public ElectLeadersHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public ElectLeadersHandler(MetadataSource metadata, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.background = background;
     }
 
     @Override
     public CompletableFuture<ElectLeadersResponseData> respond(
             Caller caller, short version, ElectLeadersRequestData request, ResponseMemory memory) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         byte type = request.electionType();
         if (type != PREFERRED && type != UNCLEAN) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));

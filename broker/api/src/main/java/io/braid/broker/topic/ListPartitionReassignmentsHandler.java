@@ -1,6 +1,5 @@
 package io.braid.broker.topic;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.MetadataSource;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
@@ -35,13 +33,11 @@ public final class ListPartitionReassignmentsHandler
     private static final int MOVE_BYTES = 220;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final Executor background;
 
     /** @param background scans all partitions while a shard is moving */
-    public ListPartitionReassignmentsHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
+    public ListPartitionReassignmentsHandler(MetadataSource metadata, Executor background) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.background = background;
     }
 
@@ -53,10 +49,7 @@ public final class ListPartitionReassignmentsHandler
     @Override
     public CompletableFuture<ListPartitionReassignmentsResponseData> respond(
             Caller caller, short version, ListPartitionReassignmentsRequestData request, ResponseMemory memory) {
-        return CompletableFuture.completedFuture(
-                authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)
-                        ? list(request, metadata.image(), memory)
-                        : failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
+        return CompletableFuture.completedFuture(list(request, metadata.image(), memory));
     }
 
     private static ListPartitionReassignmentsResponseData list(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ProducerIds;
@@ -94,7 +95,7 @@ public class Fixture implements MetadataSource {
                                             new InitProducerIdResponseData().setProducerId(TRANSACTIONAL_PRODUCER))),
                             Runnable::run)
                     .addTo(builder);
-            table = builder.build();
+            table = builder.build(ApiDescriptors.guard(new CurrentAuthorizer()));
         }
         return table;
     }

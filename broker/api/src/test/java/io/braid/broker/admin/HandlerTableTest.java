@@ -22,7 +22,7 @@ class HandlerTableTest {
         HandlerTable table = HandlerTable.builder()
                 .kafka(ApiKeys.METADATA, RequestContext::replyNothing)
                 .kafka(ApiKeys.INIT_PRODUCER_ID, 1, 6, RequestContext::replyNothing)
-                .build();
+                .build(HandlerTable.Guard.NONE);
 
         assertThat(table.catalog().apis()).hasSize(2);
         assertThat(table.catalog().supports(ApiKeys.METADATA.id, (short) 13)).isTrue();
@@ -40,7 +40,7 @@ class HandlerTableTest {
                 .kafka(
                         ApiKeys.DESCRIBE_CLUSTER,
                         request -> request.reply(new DescribeClusterResponseData().setClusterId("here")))
-                .build();
+                .build(HandlerTable.Guard.NONE);
 
         table.handle(Fixture.context(ApiKeys.DESCRIBE_CLUSTER, (short) 0, new DescribeClusterRequestData(), replies));
         table.handle(Fixture.context(
@@ -58,7 +58,7 @@ class HandlerTableTest {
         Fixture.Replies replies = new Fixture.Replies();
         HandlerTable table = HandlerTable.builder()
                 .kafka(ApiKeys.DESCRIBE_CLUSTER, request -> overflow.run())
-                .build();
+                .build(HandlerTable.Guard.NONE);
 
         table.handle(Fixture.context(ApiKeys.DESCRIBE_CLUSTER, (short) 0, new DescribeClusterRequestData(), replies));
         Fixture.context(ApiKeys.DESCRIBE_CLUSTER, (short) 0, new DescribeClusterRequestData(), replies)

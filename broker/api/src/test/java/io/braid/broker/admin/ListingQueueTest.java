@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 class ListingQueueTest {
     private final List<RequestContext> started = new ArrayList<>();
     private final RequestHandler queue = new ResponseLimits(
-                    ResponseBudget.UNLIMITED, HandlerTable.builder().build())
-            .before(new ListingQueue(started::add));
+                    ResponseBudget.UNLIMITED, HandlerTable.builder().build(HandlerTable.Guard.NONE))
+            .before(ListingQueue.before(started::add));
 
     @Test
     void eachResponseOrFailureStartsOneWaitingListing() {

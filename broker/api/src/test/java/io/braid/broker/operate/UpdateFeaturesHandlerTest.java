@@ -2,7 +2,6 @@ package io.braid.broker.operate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataFeature;
 import io.braid.broker.handler.MetadataSource;
@@ -29,8 +28,7 @@ class UpdateFeaturesHandlerTest {
     private static final byte SAFE_DOWNGRADE = 2;
 
     private final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 9092);
-    private final UpdateFeaturesHandler handler =
-            new UpdateFeaturesHandler(new LocalMetadata(controller), Authorizer.ALLOW_ALL);
+    private final UpdateFeaturesHandler handler = new UpdateFeaturesHandler(new LocalMetadata(controller));
 
     @Test
     void emptyUpdateSucceeds() {

@@ -2,7 +2,6 @@ package io.braid.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
@@ -35,7 +34,7 @@ class AlterClientQuotasHandlerTest {
 
     @Test
     void storedBytesQuotaRequiresUpgradedCluster() {
-        var handler = new AlterClientQuotasHandler(new OldCluster(), Authorizer.ALLOW_ALL);
+        var handler = new AlterClientQuotasHandler(new OldCluster());
         var request = new AlterClientQuotasRequestData()
                 .setEntries(List.of(new EntryData()
                         .setEntity(List.of(

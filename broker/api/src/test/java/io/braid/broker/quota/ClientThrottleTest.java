@@ -54,7 +54,7 @@ class ClientThrottleTest {
                     .kafka(ApiKeys.PRODUCE, this::produce)
                     .kafka(ApiKeys.HEARTBEAT, this::heartbeat)
                     .kafka(ApiKeys.CREATE_TOPICS, new Creations())
-                    .build(),
+                    .build(HandlerTable.Guard.NONE),
             () -> ClusterImage.EMPTY,
             (caller, operation, type, name) -> true,
             accounts,

@@ -85,7 +85,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         this.settings = settings;
         this.held = new HeldRequests(settings.maxHeldBytes());
         this.routes = new Routes(handlers::failure);
-        this.catalog = catalog(handlers.catalog(), routes::has);
+        this.catalog = handlers.catalog();
         // Released clients take a listener that advertises the watch for a direct one.
         ApiCatalog advertised = catalog(catalog, key -> key != WatchApi.KEY);
         this.versions = new ApiVersionsHandler(advertised, brokerId, metadata);
@@ -98,19 +98,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         ApiCatalog.Builder offered = ApiCatalog.builder();
         for (Api api : all.apis()) {
             if (keys.test(api.key())) {
-                offer(offered, api);
+                offered.add(api);
             }
         }
         return offered.build();
-    }
-
-    private static void offer(ApiCatalog.Builder offered, Api api) {
-        if (ApiKeys.hasId(api.key())) {
-            offered.kafka(ApiKeys.forId(api.key()), api.minVersion(), api.maxVersion());
-        } else {
-            offered.vendor(
-                    api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
-        }
     }
 
     /** Returns the APIs that a gateway supports. */

@@ -1,5 +1,8 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.descriptor.ApiDescriptor;
+import io.braid.broker.descriptor.ApiDescriptor.Route;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
@@ -12,13 +15,11 @@ import io.braid.protocol.page.PageResponse;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ResumePointsResponse;
 import io.braid.protocol.scan.ScanApis;
-import io.braid.protocol.watch.WatchApi;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
@@ -67,53 +68,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The APIs that a gateway accepts, and the routing of each. These are all client and operator APIs. Immutable.
+ * The routing of each API that a gateway forwards. Immutable.
  */
 final class Routes {
     private static final short NONE = Errors.NONE.code();
     private static final short FIRST_OFFSET_FETCH_OF_SEVERAL_GROUPS = 8;
-
-    /**
-     * The APIs that any broker can serve because they only read or change metadata, plus fetches and share acknowledgements, which are routed
-     * separately.
-     */
-    private static final Set<ApiKeys> ANYWHERE = Set.of(
-            ApiKeys.API_VERSIONS,
-            ApiKeys.SASL_HANDSHAKE,
-            ApiKeys.SASL_AUTHENTICATE,
-            ApiKeys.FETCH,
-            ApiKeys.SHARE_FETCH,
-            ApiKeys.SHARE_ACKNOWLEDGE,
-            ApiKeys.METADATA,
-            ApiKeys.DESCRIBE_CLUSTER,
-            ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-            ApiKeys.FIND_COORDINATOR,
-            ApiKeys.CREATE_TOPICS,
-            ApiKeys.DELETE_TOPICS,
-            ApiKeys.CREATE_PARTITIONS,
-            ApiKeys.LIST_CONFIG_RESOURCES,
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-            ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-            ApiKeys.ELECT_LEADERS,
-            ApiKeys.DESCRIBE_QUORUM,
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, // its handler queries the leaders
-            ApiKeys.ADD_RAFT_VOTER,
-            ApiKeys.REMOVE_RAFT_VOTER,
-            ApiKeys.UPDATE_FEATURES,
-            ApiKeys.UNREGISTER_BROKER,
-            ApiKeys.DESCRIBE_ACLS,
-            ApiKeys.CREATE_ACLS,
-            ApiKeys.DELETE_ACLS,
-            ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-            ApiKeys.ALTER_CLIENT_QUOTAS,
-            ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS,
-            ApiKeys.PUSH_TELEMETRY,
-            ApiKeys.CREATE_DELEGATION_TOKEN,
-            ApiKeys.RENEW_DELEGATION_TOKEN,
-            ApiKeys.EXPIRE_DELEGATION_TOKEN,
-            ApiKeys.DESCRIBE_DELEGATION_TOKEN,
-            ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS);
 
     private final CoordinatorRouting.Failure failure;
     private final Map<Short, Routing> routings = new HashMap<>();
@@ -152,18 +111,14 @@ final class Routes {
                         (map, request) ->
                                 ((DescribeHealthRequest) request).broker().orElse(map.self()),
                         failure));
+        ApiDescriptors.all().forEach(this::verify);
     }
 
-    /** Returns whether gateway clients may use this API. */
-    boolean has(short key) {
-        return ApiKeys.hasId(key)
-                ? routings.containsKey(key) || ANYWHERE.contains(ApiKeys.forId(key))
-                : key == WatchApi.DIRECT_KEY
-                        || key == WatchApi.KEY
-                        || ScanApis.CATALOG.api(key).isPresent()
-                        || OperatorApis.CATALOG.api(key).isPresent()
-                        || FeedApis.CATALOG.api(key).isPresent()
-                        || PageApis.CATALOG.api(key).isPresent();
+    private void verify(ApiDescriptor api) {
+        if (routings.containsKey(api.key()) != (api.route() == Route.ROUTED)) {
+            throw new IllegalStateException(
+                    "API " + api.key() + " must have a routing exactly if its descriptor is ROUTED");
+        }
     }
 
     /** Returns the routing of an API, or empty if this broker serves it locally. */

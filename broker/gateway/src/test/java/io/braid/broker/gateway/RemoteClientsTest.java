@@ -41,7 +41,7 @@ class RemoteClientsTest {
     private final RemoteClients clients = new RemoteClients(
             HERE,
             new Metadata(),
-            HandlerTable.builder().build(),
+            HandlerTable.builder().build(HandlerTable.Guard.NONE),
             request -> served.add(((HeartbeatRequestData) request.body()).memberId()),
             memory,
             client -> {});

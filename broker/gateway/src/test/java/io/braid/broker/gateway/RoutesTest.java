@@ -2,6 +2,7 @@ package io.braid.broker.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.protocol.page.GroupMembersRequest;
@@ -201,9 +202,9 @@ class RoutesTest {
 
     @Test
     void onlyClientApisAreAccepted() {
-        assertThat(routes.has(ApiKeys.ALTER_PARTITION.id)).isFalse();
-        assertThat(routes.has((short) 10_050)).isTrue();
-        assertThat(routes.has(ApiKeys.METADATA.id)).isTrue();
-        assertThat(routes.has(PageApis.GROUPS)).isTrue();
+        assertThat(ApiDescriptors.has(ApiKeys.ALTER_PARTITION.id)).isFalse();
+        assertThat(ApiDescriptors.has((short) 10_050)).isTrue();
+        assertThat(ApiDescriptors.has(ApiKeys.METADATA.id)).isTrue();
+        assertThat(ApiDescriptors.has(PageApis.GROUPS)).isTrue();
     }
 }

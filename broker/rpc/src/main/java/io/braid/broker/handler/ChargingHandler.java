@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
  * A handler whose response can be far larger than both the request and the state that it describes. It charges the
- * response's heap to a {@link ResponseMemory} while building it. Its API must be listed in {@code ResponseLimits}.
+ * response's heap to a {@link ResponseMemory} while building it. Its descriptor's limit must not be BOUNDED.
  */
 public interface ChargingHandler<Q extends ApiMessage, R extends ApiMessage> extends RespondingHandler<Q, R> {
 

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -98,6 +97,15 @@ public final class HandlerTable implements RequestHandler {
         return highest;
     }
 
+    /** Adds the permission checks that handlers leave to their table. */
+    @FunctionalInterface
+    public interface Guard {
+        /** The guard of a listener to which ACLs do not apply. */
+        Guard NONE = (key, handler) -> handler;
+
+        ApiHandler protect(short key, ApiHandler handler);
+    }
+
     /** Collects handlers. Not thread-safe. */
     public static final class Builder {
 
@@ -127,34 +135,15 @@ public final class HandlerTable implements RequestHandler {
             return this;
         }
 
-        /** Adds a Braid-specific API; see {@link ApiCatalog#FIRST_VENDOR_KEY}. */
-        public Builder vendor(
-                short key,
-                short min,
-                short max,
-                Supplier<ApiMessage> request,
-                Supplier<ApiMessage> response,
-                String name,
-                ApiHandler handler) {
+        /** Adds a Braid-specific API from a catalog. */
+        public Builder vendor(Api api, ApiHandler handler) {
             Objects.requireNonNull(handler, "handler");
-            catalog.vendor(key, min, max, request, response, name);
-            handlers.put(key, apis -> handler);
+            catalog.add(api);
+            handlers.put(api.key(), apis -> handler);
             return this;
         }
 
-        /** Adds a Braid-specific API from a catalog. */
-        public Builder vendor(Api api, ApiHandler handler) {
-            return vendor(
-                    api.key(),
-                    api.minVersion(),
-                    api.maxVersion(),
-                    api::newRequest,
-                    api::newResponse,
-                    api.name(),
-                    handler);
-        }
-
-        /** Returns the handler that was added for an API, so that another handler can call it. */
+        /** Returns the handler that was added for an API, so that another handler can call it without the guard. */
         @SuppressWarnings("unchecked") // the caller names the API's message classes
         public <Q extends ApiMessage, R extends ApiMessage> RespondingHandler<Q, R> responding(ApiKeys key) {
             return (RespondingHandler<Q, R>) handlers.get(key.id).apply(catalog.build());
@@ -166,10 +155,10 @@ public final class HandlerTable implements RequestHandler {
             return this;
         }
 
-        public HandlerTable build() {
+        public HandlerTable build(Guard guard) {
             ApiCatalog apis = catalog.build();
             Map<Short, ApiHandler> built = new LinkedHashMap<>();
-            handlers.forEach((key, handler) -> built.put(key, handler.apply(apis)));
+            handlers.forEach((key, handler) -> built.put(key, guard.protect(key, handler.apply(apis))));
             return new HandlerTable(apis, built);
         }
     }

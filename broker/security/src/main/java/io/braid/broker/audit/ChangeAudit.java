@@ -1,52 +1,20 @@
 package io.braid.broker.audit;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.descriptor.ApiDescriptor.Audit;
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Logs each administrative request that changes state, with its sender and outcome. Thread-safe. */
 public final class ChangeAudit implements RequestHandler {
-    private static final Set<Short> CHANGES = Set.of(
-            ApiKeys.CREATE_TOPICS.id,
-            ApiKeys.DELETE_TOPICS.id,
-            ApiKeys.CREATE_PARTITIONS.id,
-            ApiKeys.DELETE_RECORDS.id,
-            ApiKeys.DELETE_GROUPS.id,
-            ApiKeys.OFFSET_DELETE.id,
-            ApiKeys.ALTER_SHARE_GROUP_OFFSETS.id,
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS.id,
-            ApiKeys.CREATE_ACLS.id,
-            ApiKeys.DELETE_ACLS.id,
-            ApiKeys.ALTER_CONFIGS.id,
-            ApiKeys.INCREMENTAL_ALTER_CONFIGS.id,
-            ApiKeys.ALTER_CLIENT_QUOTAS.id,
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS.id,
-            ApiKeys.CREATE_DELEGATION_TOKEN.id,
-            ApiKeys.RENEW_DELEGATION_TOKEN.id,
-            ApiKeys.EXPIRE_DELEGATION_TOKEN.id,
-            ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id,
-            ApiKeys.ELECT_LEADERS.id,
-            ApiKeys.WRITE_TXN_MARKERS.id,
-            ApiKeys.ADD_RAFT_VOTER.id,
-            ApiKeys.REMOVE_RAFT_VOTER.id,
-            ApiKeys.UPDATE_FEATURES.id,
-            ApiKeys.UNREGISTER_BROKER.id,
-            OperatorApis.UPLOAD_SHARDS,
-            OperatorApis.SUBMIT_COMMAND,
-            OperatorApis.ALTER_MIRROR,
-            OperatorApis.REDRIVE_QUEUES,
-            OperatorApis.CREATE_BACKUP,
-            OperatorApis.HOLD_BACKUP,
-            PageApis.DELETE_TOPICS);
-
     private final RequestHandler next;
 
     public ChangeAudit(RequestHandler next) {
@@ -55,7 +23,7 @@ public final class ChangeAudit implements RequestHandler {
 
     @Override
     public void handle(RequestContext request) {
-        if (CHANGES.contains(request.apiKey()) && AuditLog.LOG.isInfoEnabled()) {
+        if (ApiDescriptors.of(request.apiKey()).audit() == Audit.AUDITED && AuditLog.LOG.isInfoEnabled()) {
             // The request's buffer is released when the response is sent.
             String description = ChangeSummary.of(request.body());
             request.beforeResponse(response -> write(Caller.of(request), request.apiKey(), description, response));

@@ -1,6 +1,5 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -34,19 +32,14 @@ final class AlterUserScramCredentialsHandler
         implements RespondingHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    AlterUserScramCredentialsHandler(MetadataSource metadata, Authorizer authorizer) {
+    AlterUserScramCredentialsHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<AlterUserScramCredentialsResponseData> respond(
             Caller caller, short version, AlterUserScramCredentialsRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         Map<String, ApiError> results = new LinkedHashMap<>();
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes = new LinkedHashMap<>();
         ClusterImage image = metadata.image();

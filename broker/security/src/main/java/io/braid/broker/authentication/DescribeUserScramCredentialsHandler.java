@@ -1,6 +1,5 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -10,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
@@ -25,19 +23,14 @@ final class DescribeUserScramCredentialsHandler
                 DescribeUserScramCredentialsRequestData, DescribeUserScramCredentialsResponseData> {
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
 
-    DescribeUserScramCredentialsHandler(MetadataSource metadata, Authorizer authorizer) {
+    DescribeUserScramCredentialsHandler(MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
     }
 
     @Override
     public CompletableFuture<DescribeUserScramCredentialsResponseData> respond(
             Caller caller, short version, DescribeUserScramCredentialsRequestData request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         Map<String, Integer> times = new LinkedHashMap<>();
         if (request.users() == null || request.users().isEmpty()) {

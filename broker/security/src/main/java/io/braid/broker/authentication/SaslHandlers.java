@@ -1,6 +1,5 @@
 package io.braid.broker.authentication;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
@@ -45,7 +44,6 @@ public final class SaslHandlers implements AutoCloseable {
     private final Map<String, ListenerLogins> listeners;
     private final FailedLogins failures;
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final ThreadPoolExecutor checkers;
     private final LoginQueue queue;
     private final Passwords passwords;
@@ -55,13 +53,8 @@ public final class SaslHandlers implements AutoCloseable {
      *
      * @param listeners the SASL listeners by name
      */
-    private SaslHandlers(
-            Map<String, ListenerLogins> listeners,
-            long failureDelayMs,
-            MetadataSource metadata,
-            Authorizer authorizer) {
+    private SaslHandlers(Map<String, ListenerLogins> listeners, long failureDelayMs, MetadataSource metadata) {
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.listeners = Map.copyOf(listeners);
         this.failures = new FailedLogins(failureDelayMs);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -83,8 +76,7 @@ public final class SaslHandlers implements AutoCloseable {
      *
      * @throws IOException with a one-line message if a setting is invalid
      */
-    public static SaslHandlers of(NodeConfig config, MetadataSource metadata, Authorizer authorizer)
-            throws IOException {
+    public static SaslHandlers of(NodeConfig config, MetadataSource metadata) throws IOException {
         Map<String, ListenerLogins> listeners = new HashMap<>();
         for (Listener listener : config.listeners().clients()) {
             ListenerConfig settings = ListenerConfig.of(config.values(), listener);
@@ -92,7 +84,7 @@ public final class SaslHandlers implements AutoCloseable {
                 listeners.put(listener.name(), ListenerLogins.of(settings, metadata::image));
             }
         }
-        return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata, authorizer);
+        return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata);
     }
 
     /** Returns the password checker for clients that do not use the Kafka protocol. */
@@ -104,9 +96,8 @@ public final class SaslHandlers implements AutoCloseable {
         // Librdkafka authenticates only if all versions are advertised.
         builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake);
         builder.kafka(ApiKeys.SASL_AUTHENTICATE, this::authenticate);
-        builder.kafka(
-                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata, authorizer));
-        builder.kafka(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(metadata, authorizer));
+        builder.kafka(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeUserScramCredentialsHandler(metadata));
+        builder.kafka(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, new AlterUserScramCredentialsHandler(metadata));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.braid.broker.archive.status;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
@@ -17,7 +16,6 @@ import io.braid.broker.peer.StorageReportRequest;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.network.RequestHandler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -33,11 +31,6 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
         implements RespondingHandler<StorageRequest, StorageResponse> {
     private static final Set<Short> APIS = Set.of(OperatorApis.DESCRIBE_STORAGE, OperatorApis.UPLOAD_SHARDS);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
-
-    /** Limits the concurrent requests, each of which holds a report of every replica. */
-    public static RequestHandler limit(RequestHandler next) {
-        return new ListingQueue(next, APIS);
-    }
 
     public void addTo(HandlerTable.Builder table) {
         APIS.forEach(key -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), this));
