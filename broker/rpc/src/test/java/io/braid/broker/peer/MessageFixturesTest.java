@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
-import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.FrameReadable;
 import io.braid.protocol.MessageEncoder;
 import io.braid.protocol.page.PageApis;
@@ -30,14 +29,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
  * Pins the wire format of Braid's own messages. Each line of messages.txt has an API key, "request" or "response", the API's
- * name, a body in hexadecimal, and the values that the body decodes to. Never change the bytes of a released message.
+ * name, a body in hexadecimal, and the values that the body decodes to. Never change or delete the lines of a released message.
  */
 class MessageFixturesTest {
     private static final Path FIXTURES = Path.of("src/test/resources/messages.txt");
+    private static final String HINT = "if older releases can read them, run this test with -Dbraid.fixtures.add=true";
     private static final int RESPONSE_HEADER_BYTES = 9;
     private static final Map<String, Side> SIDES = sides();
 
@@ -72,6 +73,34 @@ class MessageFixturesTest {
             assertThat(SIDES.keySet()).contains(name);
             return SIDES.get(name);
         }
+
+        static Fixture of(String name, ApiMessage message) {
+            Side side = SIDES.get(name);
+            String hex = side.encode(message);
+            return new Fixture(name, hex, MessageSamples.values(side.decode(hex)));
+        }
+
+        Fixture encodedAgain() {
+            return of(name, side().decode(hex));
+        }
+
+        /** Names the message and each of its fields. */
+        Stream<String> fields() {
+            return Stream.concat(Stream.of(name), values.stream().map(value -> name + value.replaceAll("\\d|=.*", "")));
+        }
+
+        @Override
+        public String toString() {
+            return (name + " " + hex + " " + String.join(" ", values)).strip();
+        }
+    }
+
+    @BeforeAll
+    static void addFixturesOnRequest() throws IOException {
+        if (Boolean.getBoolean("braid.fixtures.add")) {
+            append(newSamples());
+            append(changedEncodings());
+        }
     }
 
     @Test
@@ -83,14 +112,10 @@ class MessageFixturesTest {
         }
     }
 
+    /** The bytes are the fixture's own, unless the message has since gained a tagged field that it always sends. */
     @Test
-    void decodedMessagesEncodeToThePinnedBytes() throws IOException {
-        for (Fixture fixture : fixtures()) {
-            Side side = fixture.side();
-            assertThat(side.encode(side.decode(fixture.hex())))
-                    .as(fixture.name())
-                    .isEqualTo(fixture.hex());
-        }
+    void decodedMessagesEncodeToPinnedBytes() throws IOException {
+        assertThat(changedEncodings()).as("changed encodings; " + HINT).isEmpty();
     }
 
     @Test
@@ -103,28 +128,35 @@ class MessageFixturesTest {
     }
 
     @Test
-    void everyMessageIsPinned() throws IOException {
-        if (Boolean.getBoolean("braid.fixtures.add")) {
-            Files.write(FIXTURES, unpinned().flatMap(MessageFixturesTest::lines).toList(), StandardOpenOption.APPEND);
-        }
-        assertThat(unpinned())
-                .as("messages without a fixture; run this test with -Dbraid.fixtures.add=true")
+    void everyFieldOfEveryMessageIsPinned() throws IOException {
+        assertThat(newSamples())
+                .as("messages or fields without a fixture; " + HINT)
                 .isEmpty();
     }
 
-    private static Stream<String> unpinned() throws IOException {
-        Set<String> pinned = fixtures().stream().map(Fixture::name).collect(Collectors.toSet());
-        return SIDES.keySet().stream().filter(name -> !pinned.contains(name));
+    private static List<Fixture> changedEncodings() throws IOException {
+        Set<String> pinned =
+                fixtures().stream().map(one -> one.name() + one.hex()).collect(Collectors.toSet());
+        return fixtures().stream()
+                .map(Fixture::encodedAgain)
+                .filter(one -> !pinned.contains(one.name() + one.hex()))
+                .distinct()
+                .toList();
     }
 
-    private static Stream<String> lines(String name) {
-        Side side = SIDES.get(name);
-        return MessageSamples.of(side.empty()).stream()
-                .map(side::encode)
-                .map(hex -> side.encode(side.decode(hex))) // drops the fields that a message with an error omits
+    private static List<Fixture> newSamples() throws IOException {
+        Set<String> pinned = fixtures().stream().flatMap(Fixture::fields).collect(Collectors.toSet());
+        return SIDES.keySet().stream()
+                .flatMap(name ->
+                        MessageSamples.of(SIDES.get(name).empty()).stream().map(sample -> Fixture.of(name, sample)))
+                .map(Fixture::encodedAgain) // drops the fields that a message with an error omits
+                .filter(sample -> !sample.fields().allMatch(pinned::contains))
                 .distinct()
-                .map(hex ->
-                        (name + " " + hex + " " + String.join(" ", MessageSamples.values(side.decode(hex)))).strip());
+                .toList();
+    }
+
+    private static void append(List<Fixture> added) throws IOException {
+        Files.write(FIXTURES, added.stream().map(Fixture::toString).toList(), StandardOpenOption.APPEND);
     }
 
     private static List<Fixture> fixtures() throws IOException {
@@ -140,7 +172,7 @@ class MessageFixturesTest {
                         FeedApis.CATALOG,
                         PageApis.CATALOG,
                         ScanApis.CATALOG,
-                        WatchApi.addTo(ApiCatalog.builder()).build())
+                        WatchApi.CATALOG)
                 .flatMap(catalog -> catalog.apis().stream())
                 .forEach(api -> {
                     sides.put(api.key() + " request " + api.name(), new Side(api, api::newRequest));
