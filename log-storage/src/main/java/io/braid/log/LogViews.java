@@ -87,6 +87,7 @@ final class LogViews {
                 index().of(partitions, row),
                 partitions.logStartOffset(row),
                 partitions.nextOffset(row),
+                partitions.copiedEnd(row),
                 partitions.sizeBytes(row),
                 aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
     }

@@ -134,6 +134,7 @@ public class FrameReadable implements Readable {
         checkPlainLength(size);
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
                 || ViewQuery.isField(tag, size)
+                || (tag == CopiedEndQuery.TAG && size == 0)
                 || tag == RANGES_TAG
                 || tag == SLOTS_TAG) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;

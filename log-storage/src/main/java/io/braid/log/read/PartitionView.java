@@ -48,6 +48,7 @@ public final class PartitionView implements ReadableRecords {
     private final PartitionIndex index;
     private final long logStartOffset;
     private final long nextOffset;
+    private final long copiedEnd;
     private final long sizeBytes;
     private final long firstAbortMarker;
     private final long oldestInMemory;
@@ -65,6 +66,7 @@ public final class PartitionView implements ReadableRecords {
             PartitionIndex index,
             long logStartOffset,
             long nextOffset,
+            long copiedEnd,
             long sizeBytes,
             long firstAbortMarker) {
         this.set = set;
@@ -72,6 +74,7 @@ public final class PartitionView implements ReadableRecords {
         this.index = index;
         this.logStartOffset = logStartOffset;
         this.nextOffset = nextOffset;
+        this.copiedEnd = copiedEnd;
         this.sizeBytes = sizeBytes;
         this.firstAbortMarker = firstAbortMarker;
         this.oldestInMemory = index.oldestOffsetInMemory();
@@ -100,7 +103,7 @@ public final class PartitionView implements ReadableRecords {
     private PartitionView refreshed() {
         SegmentList now = set.list();
         PartitionIndex moved = index.over(now, now.lastSorted());
-        return new PartitionView(set, now, moved, logStartOffset, nextOffset, sizeBytes, firstAbortMarker);
+        return new PartitionView(set, now, moved, logStartOffset, nextOffset, copiedEnd, sizeBytes, firstAbortMarker);
     }
 
     /**
@@ -311,6 +314,11 @@ public final class PartitionView implements ReadableRecords {
      */
     public OptionalLong lsnOf(long offset) throws IOException {
         return lookup(view -> view.lsnOfHere(offset));
+    }
+
+    /** Returns the offset after the last batch that a mirror link has copied, or 0. */
+    public long copiedEnd() {
+        return copiedEnd;
     }
 
     /** Returns the offset below which compaction has removed all aborted records. May block. */

@@ -28,6 +28,7 @@ public final class PartitionViews {
                 index.of(state),
                 state.logStartOffset(),
                 state.nextOffset(),
+                state.copy().endOffset(),
                 state.sizeBytes(),
                 aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
     }

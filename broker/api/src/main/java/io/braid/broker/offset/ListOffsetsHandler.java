@@ -10,6 +10,7 @@ import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.RemoteScans;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
-    private record OffsetQuery(long timestamp, Optional<ViewQuery> query) {}
+    private record OffsetQuery(long timestamp, Optional<ViewQuery> query, boolean copiedEnd) {}
 
     private final PartitionLookup lookup;
 
@@ -109,7 +110,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                         topic.name(),
                         p.partitionIndex(),
                         p.currentLeaderEpoch(),
-                        new OffsetQuery(p.timestamp(), ViewQuery.of(p)));
+                        new OffsetQuery(p.timestamp(), ViewQuery.of(p), CopiedEndQuery.isIn(p)));
                 if (requested.put(new Key(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
@@ -167,6 +168,10 @@ public final class ListOffsetsHandler implements ApiHandler {
                 if (found.equals(UNKNOWN) && !a.snapshot.settled() && !isTiered(a.request.timestamp())) {
                     // The offset may be among records not yet known to be committed.
                     a.error = Errors.OFFSET_NOT_AVAILABLE;
+                } else if (a.request.timestamp() == LATEST && a.request.copiedEnd()) {
+                    long end = a.snapshot.view().orElse(null) instanceof PartitionView view ? view.copiedEnd() : 0;
+                    found = new OffsetAndTimestamp(Math.min(end, a.snapshot.highWatermark()), -1, found.leaderEpoch());
+                    CopiedEndQuery.addTo(response);
                 } else if (a.request.timestamp() == LATEST
                         && a.request.query().isPresent()
                         && a.snapshot.view().orElse(null) instanceof ViewedLog log) {

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -21,12 +22,20 @@ final class ConditionalWrite {
 
     private final Preconditions conditions;
     private final TopicTag tag;
+    private final long copiedEnd;
     private final Function<OptionalLong, RecordWriting> writing;
 
-    /** @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty */
-    ConditionalWrite(Preconditions conditions, TopicTag tag, Function<OptionalLong, RecordWriting> writing) {
+    /**
+     * Creates the write.
+     *
+     * @param copiedEnd the offset up to which the tags of a link's source describe the same records here, or -1
+     * @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty
+     */
+    ConditionalWrite(
+            Preconditions conditions, TopicTag tag, long copiedEnd, Function<OptionalLong, RecordWriting> writing) {
         this.conditions = conditions;
         this.tag = tag;
+        this.copiedEnd = copiedEnd;
         this.writing = writing;
     }
 
@@ -34,6 +43,12 @@ final class ConditionalWrite {
     static boolean allowsCreation(Preconditions conditions) {
         return !conditions.hasIfMatch()
                 || conditions.requiredTags().orElse(List.of()).contains("0");
+    }
+
+    /** Returns whether the preconditions have a tag of a link's source. */
+    static boolean namesSource(Preconditions conditions, TopicTag tag) {
+        return Stream.concat(conditions.requiredTags().orElse(List.of()).stream(), conditions.excludedTags().stream())
+                .anyMatch(tag::isFromSource);
     }
 
     /** @param created whether the topic was missing when the request arrived */
@@ -50,11 +65,17 @@ final class ConditionalWrite {
         if (end.isPresent()) {
             return attempt(end.getAsLong(), MAX_ATTEMPTS);
         }
-        return writing.apply(OptionalLong.of(0))
-                .reject(
-                        conditions.requiredTags().orElse(List.of()).stream().anyMatch(tag::isStale)
-                                ? "the ETag belongs to a deleted topic of the same name; read the topic from the beginning"
-                                : "no end offset can satisfy the preconditions; use a strong tag such as \"17\" in If-Match");
+        return writing.apply(OptionalLong.of(0)).reject(mismatch());
+    }
+
+    private String mismatch() {
+        List<String> required = conditions.requiredTags().orElse(List.of());
+        if (required.stream().anyMatch(tag::isFromSource)) {
+            return "the ETag covers records that were not copied before the failover; read the topic again";
+        }
+        return required.stream().anyMatch(tag::isStale)
+                ? "the ETag belongs to a deleted topic of the same name; read the topic from the beginning"
+                : "no end offset can satisfy the preconditions; use a strong tag such as \"17\" in If-Match";
     }
 
     private LongStream candidates() {
@@ -69,7 +90,9 @@ final class ConditionalWrite {
     }
 
     private boolean accepts(long end) {
-        return conditions.holdFor(List.of(end + "@" + tag.topicId()));
+        Stream<String> ids =
+                Stream.concat(Stream.of(tag.topicId()), tag.sourceId().filter(id -> end <= copiedEnd).stream());
+        return conditions.holdFor(ids.map(id -> end + "@" + id).toList());
     }
 
     private CompletableFuture<Response> attempt(long end, int attemptsLeft) {

@@ -80,10 +80,20 @@ record RecordQuery(
      * @param number an offset, a timestamp or a record count, depending on the kind
      * @param positions the offsets for {@link StartKind#POSITIONS}
      * @param cursor the position for {@link StartKind#CURSOR}
+     * @param fromSource whether the client got its position from the source of a link
      */
-    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor) {
+    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor, boolean fromSource) {
+        Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor) {
+            this(kind, number, positions, cursor, false);
+        }
+
         static Start at(StartKind place, long number) {
             return new Start(place, number, Map.of(), ScanCursor.START);
+        }
+
+        /** A scan starts over, because its positions in the source's shards have no meaning here. */
+        private Start ofSource() {
+            return new Start(kind, number, positions, new ScanCursor(List.of(), Map.of(), cursor.fromMs()), true);
         }
     }
 
@@ -108,7 +118,7 @@ record RecordQuery(
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
                 partitions,
-                start,
+                tag.isFromSource(from) ? start.ofSource() : start,
                 tag,
                 RecordFilter.of(query),
                 query.enumValue("as", ValueFormat.AUTO),

@@ -104,7 +104,15 @@ final class RecordReading {
                     };
             from.put(partition, Math.min(Math.max(wanted, starts.get(partition)), end));
         }
-        return CompletableFuture.completedFuture(from);
+        if (!start.fromSource()) {
+            return CompletableFuture.completedFuture(from);
+        }
+        // After a forced promotion, other records have the offsets that the link did not copy.
+        return source.copiedEnds(from.keySet()).thenApply(copied -> {
+            from.replaceAll(
+                    (partition, offset) -> Math.max(starts.get(partition), Math.min(offset, copied.get(partition))));
+            return from;
+        });
     }
 
     private CompletableFuture<Response> step() {

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -177,15 +179,19 @@ public final class RecordRoutes {
                         "\"0\"");
             }
             return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
-                    .thenCompose(to -> {
-                        TopicTag tag = TopicTag.of(to, cluster.image());
-                        return new ConditionalWrite(
-                                        conditions,
-                                        tag,
-                                        end -> RecordWriting.of(call.client(), writers, to, tag, records, end))
-                                .write(topic.isEmpty());
-                    });
+                    .thenCompose(to -> write(call, to, records, topic.isEmpty()));
         });
+    }
+
+    private CompletableFuture<Response> write(Call call, TopicImage topic, List<NewRecord> records, boolean created) {
+        Preconditions conditions = call.preconditions();
+        TopicTag tag = TopicTag.of(topic, cluster.image());
+        Function<OptionalLong, RecordWriting> writing =
+                end -> RecordWriting.of(call.client(), writers, topic, tag, records, end);
+        CompletableFuture<Long> copiedEnd = ConditionalWrite.namesSource(conditions, tag)
+                ? writing.apply(OptionalLong.of(0)).copiedEnd()
+                : CompletableFuture.completedFuture(-1L);
+        return copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, writing).write(created));
     }
 
     /** Parses a body, and charges the records to the memory budget in place of the body. */

@@ -3,6 +3,7 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
+import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,6 +73,14 @@ public final class RecordSource {
         return offsets(positions.keySet(), EARLIEST).thenCompose(starts -> offsets(positions.keySet(), LATEST)
                 .thenAccept(ends -> positions.replaceAll((partition, offset) ->
                         Math.min(Math.max(offset, starts.get(partition)), ends.get(partition)))));
+    }
+
+    /** Returns the offset up to which each partition has the records of its link's source, or 0 if its leader is too old. */
+    CompletableFuture<Map<Integer, Long>> copiedEnds(Collection<Integer> partitions) {
+        return listOffsets(
+                partitions,
+                partition -> CopiedEndQuery.addTo(partition.setTimestamp(LATEST)),
+                response -> OptionalLong.of(CopiedEndQuery.isIn(response) ? response.offset() : 0));
     }
 
     /** Counts the records in each partition of a view. Omits partitions whose leader is too old to support this. */

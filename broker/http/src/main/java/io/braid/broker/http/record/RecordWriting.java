@@ -96,6 +96,12 @@ final class RecordWriting {
         return writeFrom(0).thenApply(done -> toResponse());
     }
 
+    /** Returns the offset up to which the partition of a conditional write has the records of its link's source. */
+    CompletableFuture<Long> copiedEnd() {
+        int partition = records.get(0).partition;
+        return new RecordSource(client, topic).copiedEnds(List.of(partition)).thenApply(ends -> ends.get(partition));
+    }
+
     /** Fails with a precondition error that reports the partition's current end offset. Writes nothing. */
     CompletableFuture<Response> reject(String reason) {
         int partition = records.get(0).partition;

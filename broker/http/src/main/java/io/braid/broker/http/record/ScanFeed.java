@@ -34,6 +34,9 @@ final class ScanFeed implements EventFeed {
 
     private void restartAt(ScanCursor cursor) {
         progress = new ScanProgress(source.topic(), source.shards(), source.selected(), cursor);
+        if (query.start().fromSource()) {
+            progress.warn(ScanWarning.RECORDS_REPEATED);
+        }
         fetcher = new ScanFetcher(source, progress, decoder);
     }
 

@@ -25,6 +25,9 @@ final class ScanReading {
         this.fetcher = new ScanFetcher(source, progress, decoder);
         this.page = new RecordPage(query);
         this.start = progress.cursor();
+        if (query.start().fromSource()) {
+            progress.warn(ScanWarning.RECORDS_REPEATED);
+        }
     }
 
     static CompletableFuture<Response> read(ScanSource source, RecordQuery query, RecordDecoder decoder) {

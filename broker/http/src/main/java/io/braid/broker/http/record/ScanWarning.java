@@ -10,7 +10,8 @@ enum ScanWarning {
     UNAVAILABLE("Some partitions are unavailable. Their records follow when they have a leader again."),
     PARTITIONS_OMITTED("More than " + RecordQuery.MAX_PARTITIONS
             + " of the partitions have moved, so some are omitted. Select fewer partitions to read them."),
-    RECORDS_REPEATED("Earlier records may appear, because a partition has moved or the last record read was deleted."),
+    RECORDS_REPEATED(
+            "Earlier records may appear, because a partition has moved, the cluster has failed over, or the last record read was deleted."),
     LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist.");
 
     private final String message;

@@ -3,8 +3,10 @@ package io.braid.broker.http.record;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the
@@ -12,13 +14,19 @@ import java.util.regex.Pattern;
  * any topic. Immutable.
  *
  * @param topicId the id of the topic that currently has the name
+ * @param sourceId the id of the topic that a link copied it from, whose positions are valid as far as it was copied
  * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
  */
-record TopicTag(String topicId, boolean enabled) {
+record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
     private static final Pattern TAGGED = Pattern.compile("(.*)@([A-Za-z0-9_-]{22})");
 
     static TopicTag of(TopicImage topic, ClusterImage image) {
-        return new TopicTag(topic.id().toString(), image.metadataVersion() >= MetadataVersion.HTTP_TOPIC_IDS);
+        return new TopicTag(
+                topic.id().toString(),
+                Optional.of(topic.sourceId())
+                        .filter(id -> !id.equals(Uuid.ZERO_UUID))
+                        .map(Uuid::toString),
+                image.metadataVersion() >= MetadataVersion.HTTP_TOPIC_IDS);
     }
 
     /** Returns a position without its topic id. */
@@ -31,9 +39,13 @@ record TopicTag(String topicId, boolean enabled) {
         return TAGGED.matcher(position).matches();
     }
 
-    /** Whether a position names a different topic id. */
+    /** Whether a position names the id of an unrelated topic. */
     boolean isStale(String position) {
-        return hasTopicId(position) && !position.endsWith(topicId);
+        return hasTopicId(position) && !position.endsWith(topicId) && !isFromSource(position);
+    }
+
+    boolean isFromSource(String position) {
+        return sourceId.filter(id -> position.endsWith("@" + id)).isPresent();
     }
 
     String appendTo(String offsets) {
