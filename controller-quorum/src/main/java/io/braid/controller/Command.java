@@ -425,7 +425,9 @@ public sealed interface Command {
 
         @Override
         public short sinceMetadataVersion() {
-            return MetadataVersion.MIRRORING;
+            return change instanceof MirrorChange.DeleteOrphans
+                    ? MetadataVersion.UNATTENDED_STANDBY
+                    : MetadataVersion.MIRRORING;
         }
     }
 

@@ -86,7 +86,9 @@ final class ConfigDecisions {
         if (!Objects.equals(topic.configs().get(TopicImage.VIEW_OF), after.get(TopicImage.VIEW_OF))) {
             return Optional.of(TopicImage.VIEW_OF + " can be set only when a topic is created");
         }
-        boolean begins = compacts(after) && !compacts(topic.configs());
+        boolean begins = compacts(after)
+                && !compacts(topic.configs())
+                && !(topic.isMirrored() && MirrorDecisions.mayInheritCompaction(topic, image));
         return topic.isView() || topic.internal() || !begins
                 ? Optional.empty()
                 : image.views().stream()

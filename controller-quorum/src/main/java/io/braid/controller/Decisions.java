@@ -50,7 +50,8 @@ final class Decisions {
             return TopicDecisions.grow(grow, image, MirrorDecisions::rejectIfMirrored);
         }
         if (command instanceof Command.AlterConfigs alter) {
-            return ConfigDecisions.alter(alter, image, MirrorDecisions::rejectIfOverwritten);
+            return ConfigDecisions.alter(
+                    alter, image, (topic, configs) -> MirrorDecisions.rejectIfOverwritten(topic, configs, image));
         }
         if (command instanceof Command.AlterAcls alter) {
             return AclDecisions.alter(alter, image);

@@ -78,6 +78,9 @@ public final class MetadataVersion {
     /** From this level on, restore points can be held, leaders compare their logs with them, and topics can pause retention. */
     public static final short BACKUP_HOLDS = 15;
 
+    /** From this level on, links delete empty orphaned copies and mark first copies, and copies can be tiered. */
+    public static final short UNATTENDED_STANDBY = 15;
+
     /** From this level on, a consumer group can divide the topics of a pattern by the hash of their names. */
     public static final short PATTERN_SLOTS = 15;
 

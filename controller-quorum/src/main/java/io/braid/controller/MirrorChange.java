@@ -80,6 +80,18 @@ public sealed interface MirrorChange {
     record PartitionFault(Uuid topicId, int partition, String reason) {}
 
     /**
+     * Deletes orphaned copies that the driver has found empty, and ignores other topics. Rejected while the link is paused.
+     *
+     * @param nextGeneration whether later copies get other ids, which is necessary before the link copies the source
+     *     topic of a deleted orphan again
+     */
+    record DeleteOrphans(List<Uuid> topicIds, boolean nextGeneration) implements MirrorChange {
+        public DeleteOrphans {
+            topicIds = List.copyOf(topicIds);
+        }
+    }
+
+    /**
      * Starts a promotion, or forces one in progress. {@link CommandResult#value} is the id of the promotion that covers
      * the scope, or 0 if the scope is already promoted.
      */

@@ -55,6 +55,14 @@ public final class MirrorCodecs {
                             readOptional(in, ByteReader::readBoolean)))
             .add(3, DeleteLink.class, (out, c) -> {}, in -> new DeleteLink())
             .add(
+                    12,
+                    MirrorChange.DeleteOrphans.class,
+                    (out, c) -> {
+                        out.writeList(c.topicIds(), ByteWriter::writeUuid);
+                        out.writeBoolean(c.nextGeneration());
+                    },
+                    in -> new MirrorChange.DeleteOrphans(in.readList(ByteReader::readUuid), in.readBoolean()))
+            .add(
                     4,
                     CreateMirroredTopics.class,
                     (out, c) -> {

@@ -54,6 +54,9 @@ final class MirrorDecisions {
         if (change instanceof MirrorChange.Sync sync) {
             return sync(link, sync.command(), image, index);
         }
+        if (change instanceof MirrorChange.DeleteOrphans delete) {
+            return deleteOrphans(link, delete, image);
+        }
         if (change instanceof MirrorChange.SetFaults set) {
             return setFaults(link, set, image);
         }
@@ -197,9 +200,13 @@ final class MirrorDecisions {
                 && link.selects(topic.name())
                 && !topic.internal()
                 && !topic.configs().containsKey(TopicImage.VIEW_OF)
-                && link.promotionOf(topic.name())
-                        .map(promotion -> promotion.phase() == Promotion.Phase.WAITING)
-                        .orElse(true);
+                && isCopying(link, topic.name());
+    }
+
+    private static boolean isCopying(MirrorLink link, String topic) {
+        return link.promotionOf(topic)
+                .map(promotion -> promotion.phase() == Promotion.Phase.WAITING)
+                .orElse(true);
     }
 
     static String notCopied(MirrorLink link, String topic) {
@@ -214,12 +221,14 @@ final class MirrorDecisions {
                         topic.name(), topic.id(), Errors.POLICY_VIOLATION, mirror.readOnlyMessage(topic.name())));
     }
 
-    /** Rejects a client's change to the configs that a link copies, which are all except the replica throttles. */
-    static Optional<Item> rejectIfOverwritten(TopicImage topic, Map<String, String> configs) {
+    /** Rejects a client's change to the configs that a link copies, which are all except throttles and tiering. */
+    static Optional<Item> rejectIfOverwritten(TopicImage topic, Map<String, String> configs, ClusterImage image) {
+        boolean tiers = image.metadataVersion() >= MetadataVersion.UNATTENDED_STANDBY;
         return topic.mirror()
                 .filter(mirror -> topic.isMirrored())
                 .filter(mirror -> Stream.concat(topic.configs().keySet().stream(), configs.keySet().stream())
                         .anyMatch(key -> !key.endsWith(".throttled.replicas")
+                                && !(tiers && TopicMirror.TIERING_KEYS.contains(key))
                                 && !Objects.equals(topic.configs().get(key), configs.get(key))))
                 .map(mirror -> Item.failed(
                         topic.name(),
@@ -237,6 +246,22 @@ final class MirrorDecisions {
                         .anyMatch(id -> link.mirrors(image.topic(id).orElseThrow())))
                 .<MetadataRecord>map(link -> new MirrorLinkChanged(link.nextGeneration()))
                 .toList();
+    }
+
+    private static Decision deleteOrphans(MirrorLink link, MirrorChange.DeleteOrphans delete, ClusterImage image) {
+        if (link.paused()) {
+            return failed(Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused");
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        delete.topicIds().stream()
+                .distinct()
+                .flatMap(id -> image.topic(id).stream())
+                .filter(topic -> link.mirrors(topic) && topic.isOrphanedCopy() && isCopying(link, topic.name()))
+                .forEach(topic -> records.add(new MetadataRecord.TopicDeleted(topic.id())));
+        if (delete.nextGeneration()) {
+            records.add(new MirrorLinkChanged(link.nextGeneration()));
+        }
+        return new Decision(records, CommandResult.done(0));
     }
 
     private static Decision setFaults(MirrorLink link, MirrorChange.SetFaults set, ClusterImage image) {
@@ -278,5 +303,10 @@ final class MirrorDecisions {
 
     static Decision failed(Errors error, String message) {
         return Decision.unchanged(CommandResult.failed(error, message));
+    }
+
+    /** Returns whether a topic's own cleanup policy may stand for a rule at its source, which does not conflict with views. */
+    static boolean mayInheritCompaction(TopicImage topic, ClusterImage image) {
+        return topic.mirror().isPresent() && image.metadataVersion() >= MetadataVersion.UNATTENDED_STANDBY;
     }
 }

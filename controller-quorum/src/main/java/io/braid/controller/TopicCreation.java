@@ -266,7 +266,7 @@ final class TopicCreation {
     }
 
     private boolean isCompacted(TopicImage topic) {
-        return ConfigDecisions.compacts(topic.configs())
+        return (ConfigDecisions.compacts(topic.configs()) && !MirrorDecisions.mayInheritCompaction(topic, image))
                 || !image.pool(topic.placements().last().poolId())
                         .map(ViewShards::mayHold)
                         .orElse(true);

@@ -13,7 +13,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param id distinguishes the link from an earlier one with the same name
  * @param prefixes the prefixes of the topics to copy, sorted; empty for all topics
  * @param bytesPerSecond the rate limit for the entire cluster, or {@link #UNLIMITED}
- * @param generation increases whenever a topic of the link is deleted here, so that its next copy gets a new id
+ * @param generation increases before the link copies a locally deleted topic again, so that the copy gets a new id
  * @param promoted the topics that the link no longer copies, even if they do not exist here
  * @param promotions the promotions in progress and the latest completed ones, oldest first
  */

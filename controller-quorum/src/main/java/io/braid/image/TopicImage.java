@@ -116,6 +116,11 @@ public final class TopicImage {
         return mirror != null && mirror.state().acceptsCopies();
     }
 
+    /** Returns whether the topic is a copy whose source topic was deleted or replaced. Shards append nothing to it. */
+    public boolean isOrphanedCopy() {
+        return mirror != null && mirror.isOrphaned();
+    }
+
     /** Returns the topic's id at its source, or zero if it has no source or the source has no topic ids. */
     public Uuid sourceId() {
         return mirror == null || mirror.idMask().equals(Uuid.ZERO_UUID) ? Uuid.ZERO_UUID : mirror.translate(id());

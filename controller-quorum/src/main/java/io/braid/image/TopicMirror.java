@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -15,6 +16,10 @@ import org.apache.kafka.common.Uuid;
  * @param faults the stopped partitions, sorted by partition
  */
 public record TopicMirror(Uuid linkId, String link, MirrorState state, Uuid idMask, List<Fault> faults) {
+    /** The tiering settings, which each cluster chooses for itself. */
+    public static final Set<String> TIERING_KEYS =
+            Set.of("remote.storage.enable", "local.retention.ms", "local.retention.bytes");
+
     private static final Comparator<Fault> BY_PARTITION = Comparator.comparingInt(Fault::partition);
 
     public TopicMirror {
@@ -35,6 +40,8 @@ public record TopicMirror(Uuid linkId, String link, MirrorState state, Uuid idMa
      */
     public record Fault(int partition, String reason) {
         public static final int ALL_PARTITIONS = -1;
+        public static final String SOURCE_DELETED = "source_deleted";
+        public static final String SOURCE_RECREATED = "source_recreated";
 
         public Fault {
             Objects.requireNonNull(reason);
@@ -50,6 +57,13 @@ public record TopicMirror(Uuid linkId, String link, MirrorState state, Uuid idMa
         return at >= 0 || faults.get(0).partition() == Fault.ALL_PARTITIONS
                 ? Optional.of(faults.get(Math.max(at, 0)).reason())
                 : Optional.empty();
+    }
+
+    /** Returns whether the entire copy has stopped because its source topic was deleted or replaced. */
+    boolean isOrphaned() {
+        return fault(Fault.ALL_PARTITIONS)
+                .filter(reason -> reason.equals(Fault.SOURCE_DELETED) || reason.equals(Fault.SOURCE_RECREATED))
+                .isPresent();
     }
 
     /** Converts the topic's id at the source to its local id, or the reverse. */

@@ -232,6 +232,7 @@ class CodecTest {
                                 Optional.of(SOURCE), Optional.of(List.of("p")), Optional.of(5L), Optional.of(true)),
                         "0200" + "01" + SOURCE_HEX + "01010170" + "0105" + "0101"),
                 mirror(new MirrorChange.DeleteLink(), "0300"),
+                mirror(new MirrorChange.DeleteOrphans(List.of(ID), true), "0c00" + "01" + ID_HEX + "01"),
                 mirror(
                         new MirrorChange.CreateMirroredTopics(
                                 new Command.CreateTopics(List.of(), PoolPolicy.DEFAULT, false), true),

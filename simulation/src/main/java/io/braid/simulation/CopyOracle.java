@@ -15,6 +15,9 @@ final class CopyOracle {
     private static final String STOPS = "a diverged partition stops";
     private static final String PROMOTION = "a promotion loses nothing";
 
+    /** A lower stored time marks a first copy, which must skip deleted records under any leader. */
+    private static final long FIRST_REAL_MS = (1L << 30) * 1000;
+
     private final SimCluster cluster;
     private final SimSource source;
     private final Partition partition;
@@ -29,6 +32,9 @@ final class CopyOracle {
     private long end;
     private boolean hasOwnBatches;
     private boolean stopped;
+
+    /** The latest time that a copied batch has stored, or 0. */
+    private long syncedMs;
 
     /** Whether a source without topic ids was replaced in a way that no client can detect. */
     private boolean unchecked;
@@ -86,6 +92,7 @@ final class CopyOracle {
         cluster.tally.count(
                 marksGap ? "trailing gaps copied" : endsWithRecords ? "batches copied" : "empty batches copied");
         end = entry.lastOffset() + 1;
+        syncedMs = Math.max(syncedMs, CopyNote.syncedMs(entry.note()));
     }
 
     /** Checks that the source has removed every batch between the previous copy and this one. */
@@ -118,6 +125,7 @@ final class CopyOracle {
         stopped = true;
         cluster.tally.count("copies stopped as " + fault.label());
         boolean overtaken = fault == CopyFault.OVERTAKEN
+                && (syncedMs == 0 || syncedMs >= FIRST_REAL_MS)
                 && source.log(name, partition.index())
                         .filter(log -> log.logStart() > end)
                         .isPresent();

@@ -114,7 +114,10 @@ final class MirrorWorkload implements Workload {
             }
         }
         wanted.forEach((partition, topic) -> fetchers.computeIfAbsent(partition, any -> {
-            CopyRules rules = CopyRules.of(CONFIGS.settings(topic.configs(), DynamicConfigs.of(image, broker.id())));
+            CopyRules rules = CopyRules.of(
+                    topic.name(),
+                    CONFIGS.settings(topic.configs(), DynamicConfigs.of(image, broker.id())),
+                    image.metadataVersion());
             return new SimFetcher(cluster, source, broker, topic, partition.index(), rules);
         }));
     }

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.config.OrphanRetention;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
@@ -56,7 +57,9 @@ final class TopicRetention implements RetentionPolicy {
         List<Change> all = new ArrayList<>(changes);
         for (TopicImage topic : changed.topicsChanged()) {
             if (image.topic(topic.id())
-                    .filter(old -> old.configs().equals(topic.configs()) && old.isMirrored() == topic.isMirrored())
+                    .filter(old -> old.configs().equals(topic.configs())
+                            && old.isMirrored() == topic.isMirrored()
+                            && old.isOrphanedCopy() == topic.isOrphanedCopy())
                     .isEmpty()) {
                 all.add(new Change(later.version(), topic.id()));
             }
@@ -110,7 +113,10 @@ final class TopicRetention implements RetentionPolicy {
     private Retention of(TopicImage topic) {
         TopicSettings found = settings.of(image, topic);
         // The log start offsets of a mirrored topic follow its source, and queues bound their own logs.
-        return found.delete() && !topic.isMirrored() && !topic.isQueueState() && !RetentionPause.covers(image, topic)
+        return found.delete()
+                        && (!topic.isMirrored() || OrphanRetention.applies(image, topic))
+                        && !topic.isQueueState()
+                        && !RetentionPause.covers(image, topic)
                 ? new Retention(found.retentionMs(), found.retentionBytes(), found.segmentMs(), found.segmentBytes())
                 : Retention.UNLIMITED;
     }

@@ -75,17 +75,19 @@ public final class Mirroring implements AutoCloseable {
     /** @param fetchBytes the direct memory for the fetch responses of all links */
     public Mirroring(Node node, long fetchBytes) {
         this.node = node;
-        syncs = syncs(node);
+        TopicSettingsCache settings =
+                new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id());
         fetchers = new Fetchers(new Fetchers.Node(
                 node.id(),
                 node.metadata(),
                 new ShardCopies(node.shards()),
-                new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id()),
+                settings,
                 BraidChanges::open,
                 node.logins(),
                 FetchLimits.of(fetchBytes)));
         copyEnds =
                 new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
+        syncs = syncs(node, copyEnds, settings);
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         drivers = new Drivers(new Drivers.Node(
                 node.id(),
@@ -96,7 +98,7 @@ public final class Mirroring implements AutoCloseable {
                 activities));
     }
 
-    private static LinkSyncs syncs(Node node) {
+    private static LinkSyncs syncs(Node node, CopyEnds copyEnds, TopicSettingsCache settings) {
         NodeConfig config = node.config();
         AccessConfig access = AccessConfig.of(config.values());
         return new LinkSyncs(
@@ -118,7 +120,9 @@ public final class Mirroring implements AutoCloseable {
                 new LinkSyncs.Access(
                         access.enabled(),
                         access.allowsWithoutAcl(),
-                        user -> ScramUsers.exists(node.metadata().image(), user)));
+                        user -> ScramUsers.exists(node.metadata().image(), user)),
+                copyEnds::readByIds,
+                settings);
     }
 
     /** Registers the handlers of client requests. */

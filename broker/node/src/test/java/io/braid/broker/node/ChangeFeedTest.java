@@ -195,7 +195,12 @@ class ChangeFeedTest {
         MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
         try (BraidCatalog catalog =
                 new BraidCatalog(link, SourceSettings.of(cluster.gateway(1), Map.of()), cluster.admin())) {
-            assertThat(topics(catalog)).isEqualTo(catalog.describe(List.of("catalog.a", "catalog.b.1")));
+            assertThat(topics(catalog))
+                    .isEqualTo(catalog.describe(List.of("catalog.a", "catalog.b.1")).stream()
+                            // Only the feed reports that a topic is viewable.
+                            .map(one -> new SourceTopic(
+                                    one.name(), one.id(), one.partitionCount(), one.settings(), one.replicas(), true))
+                            .toList());
             assertThat(topics(catalog)).isEmpty();
             Waits.await("the end of complete reads")
                     .until(() -> offsets(catalog).isEmpty());

@@ -123,6 +123,11 @@ class MirrorFetchTest extends MirrorFixture {
         createLink("pages");
         awaitTopics("pages", 2);
         TopicPartition filled = new TopicPartition("pages.a", 2_500);
+        TopicPartition deleted = new TopicPartition("pages.b", 0);
+        try (KafkaProducer<String, String> producer = producer(Map.of())) {
+            send(producer, deleted, 1);
+        }
+        awaitOffset(deleted, OffsetSpec.latest(), 1);
         sourceAdmin.deleteTopics(List.of("pages.b")).all().get();
         try (KafkaProducer<String, String> producer = producer(Map.of())) {
             send(producer, filled, 3);

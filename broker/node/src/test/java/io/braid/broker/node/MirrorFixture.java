@@ -40,10 +40,15 @@ abstract class MirrorFixture {
     private static EventLoopGroup group;
     private static ProtocolClient operator;
 
+    /** A subclass that needs other settings hides this method. */
     @BeforeAll
     static void startNodes(@TempDir Path data) throws Exception {
-        source = TestNode.start(data.resolve("source"));
-        target = TestNode.start(data.resolve("target"));
+        use(TestNode.start(data.resolve("source")), TestNode.start(data.resolve("target")));
+    }
+
+    static void use(TestNode from, TestNode to) throws Exception {
+        source = from;
+        target = to;
         sourceAdmin = source.admin();
         targetAdmin = target.admin();
         group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());

@@ -18,8 +18,10 @@ public final class TopicChangesResponse extends FeedResponse {
      * @param partitionCount 0 if the topic was deleted
      * @param settings the settings of the topic itself
      * @param replicas the replication factor, or 0 in the response of an older broker
+     * @param viewable whether views can cover the topic's pool; for an older broker, whether its own settings allow that
      */
-    public record Entry(String name, Uuid id, int partitionCount, Map<String, String> settings, int replicas) {}
+    public record Entry(
+            String name, Uuid id, int partitionCount, Map<String, String> settings, int replicas, boolean viewable) {}
 
     private BrokerView view = BrokerView.NONE;
     private long rulesHash;
@@ -91,24 +93,42 @@ public final class TopicChangesResponse extends FeedResponse {
         rulesHash = in.readLong();
         defaults = readSettings(in);
         List<Map<String, String>> settings = in.readList(FeedResponse::readSettings);
-        topics = in.readList(from ->
-                new Entry(from.readString(), from.readUuid(), from.readVarint(), at(settings, from.readVarint()), 0));
+        topics = in.readList(from -> withoutExtension(
+                from.readString(), from.readUuid(), from.readVarint(), at(settings, from.readVarint())));
         next = in.readString();
     }
 
     @Override
     protected void encodeExtension(ByteWriter out) {
-        topics.forEach(topic -> out.writeVarint(topic.replicas()));
+        topics.forEach(topic -> {
+            out.writeVarint(topic.replicas());
+            out.writeBoolean(topic.viewable());
+        });
     }
 
     @Override
     protected void decodeExtension(ByteReader in) {
         List<Entry> extended = new ArrayList<>();
         for (Entry topic : topics) {
-            extended.add(
-                    new Entry(topic.name(), topic.id(), topic.partitionCount(), topic.settings(), in.readVarint()));
+            extended.add(new Entry(
+                    topic.name(),
+                    topic.id(),
+                    topic.partitionCount(),
+                    topic.settings(),
+                    in.readVarint(),
+                    in.readBoolean()));
         }
         topics = extended;
+    }
+
+    private static Entry withoutExtension(String name, Uuid id, int partitionCount, Map<String, String> settings) {
+        return new Entry(
+                name,
+                id,
+                partitionCount,
+                settings,
+                0,
+                !settings.getOrDefault("cleanup.policy", "").contains("compact"));
     }
 
     private static Map<String, String> at(List<Map<String, String>> settings, int index) {

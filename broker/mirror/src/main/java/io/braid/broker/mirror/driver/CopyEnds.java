@@ -7,6 +7,7 @@ import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.peer.CopyEndsRequest;
 import io.braid.broker.peer.CopyEndsResponse;
+import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
@@ -73,6 +74,18 @@ public final class CopyEnds {
                                                 .map(one -> new CopyEndsRequest.Partition(
                                                         one.topic().id(), one.index()))
                                                 .toList())));
+    }
+
+    /** Implements {@link io.braid.broker.mirror.sync.CopyContents.Ends}. */
+    public CompletableFuture<List<CopyEnd>> readByIds(
+            Uuid linkId, ClusterImage image, List<OffsetRangesRequest.Partition> partitions) {
+        return read(
+                linkId,
+                image,
+                partitions.stream()
+                        .map(one -> new Partition(image.topic(one.topicId()).orElseThrow(), one.partition()))
+                        .toList(),
+                false);
     }
 
     /** Implements {@link PromotionCalls#announce} with requests that name no partitions. */

@@ -10,6 +10,7 @@ import io.braid.broker.feed.TopicChangesResponse.Entry;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.metadata.WatchHistory;
 import io.braid.image.ClusterImage;
+import io.braid.image.PoolClass;
 import io.braid.image.PrefixRules;
 import io.braid.image.TopicImage;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +78,7 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             String name = names.get(taken++);
             Optional<TopicImage> topic = image.topic(name);
             if (topic.isEmpty()) {
-                entries.add(new Entry(name, Uuid.ZERO_UUID, 0, Map.of(), 0));
+                entries.add(new Entry(name, Uuid.ZERO_UUID, 0, Map.of(), 0, false));
             } else if (!topic.get().internal()) {
                 settings.add(topic.get().configs());
                 entries.add(new Entry(
@@ -85,11 +86,18 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
                         topic.get().id(),
                         topic.get().partitionCount(),
                         topic.get().configs(),
-                        image.replicationFactor(topic.get(), 0)));
+                        image.replicationFactor(topic.get(), 0),
+                        isViewable(image, topic.get())));
             }
         }
         String next = taken < names.size() ? names.get(taken - 1) : "";
         return new TopicChangesResponse(node.view(image), hash(image.prefixRules()), defaults(image), entries, next);
+    }
+
+    private static boolean isViewable(ClusterImage image, TopicImage topic) {
+        return image.pool(topic.placements().last().poolId())
+                .filter(pool -> pool.poolClass() == PoolClass.INTERNAL_AND_COMPACTED)
+                .isEmpty();
     }
 
     private Map<String, String> defaults(ClusterImage image) {

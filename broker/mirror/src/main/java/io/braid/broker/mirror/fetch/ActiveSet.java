@@ -55,6 +55,16 @@ final class ActiveSet {
         return Optional.of(added);
     }
 
+    /** Like {@link #activate} for a partition without news, which leaves again once the source has confirmed that. */
+    Optional<ActivePartition> revisit(ClusterImage image, MirrorLink link, TopicImage topic, int index, long nowMs) {
+        if (partitions.containsKey(new TopicPartition(topic.name(), index))) {
+            return Optional.empty();
+        }
+        Optional<ActivePartition> added = activate(image, link, topic, index, nowMs);
+        added.ifPresent(partition -> partition.usedMs = nowMs - MAX_IDLE_MS);
+        return added;
+    }
+
     private boolean copies(ClusterImage image, MirrorLink link, TopicImage topic, int index) {
         return topic.acceptsCopies()
                 && link.created(topic)
@@ -62,8 +72,8 @@ final class ActiveSet {
                 && topic.mirror().orElseThrow().fault(index).isEmpty();
     }
 
-    private CopyRules rules(ClusterImage image, TopicImage topic) {
-        return CopyRules.of(settings.of(image, topic));
+    CopyRules rules(ClusterImage image, TopicImage topic) {
+        return CopyRules.of(topic.name(), settings.of(image, topic), image.metadataVersion());
     }
 
     /** Removes the partitions that this leadership no longer copies, and updates the rules of the others. */
@@ -85,7 +95,10 @@ final class ActiveSet {
             boolean old = nowMs - partition.usedMs >= MAX_IDLE_MS;
             boolean leaves = needsRoom
                     ? caughtUp || (old && (partition.core.failing() || partition.core.measured()))
-                    : caughtUp && old && candidates.hasFeed();
+                    : caughtUp
+                            && old
+                            && candidates.hasFeed()
+                            && partition.core.rules().stampIntervalMs() > MAX_IDLE_MS;
             if (leaves) {
                 candidates.onEvicted(caughtUp);
             }

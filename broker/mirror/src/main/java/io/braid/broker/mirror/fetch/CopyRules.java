@@ -1,19 +1,36 @@
 package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.config.TopicSettings;
+import io.braid.controller.MetadataVersion;
+import java.util.List;
 
 /**
  * The settings of a mirrored topic that affect copying. The link keeps them equal to the source's.
  *
- * @param expires whether retention deletes records; otherwise only an application moves the log start offset
+ * @param expires whether a log start offset beyond the copy means that retention has deleted unread records
+ * @param marksFirstCopy whether all brokers understand the mark of a first copy; see {@link SyncStamp}
  */
-public record CopyRules(int minInSyncReplicas, boolean compacted, long deleteRetentionMs, boolean expires) {
+public record CopyRules(
+        int minInSyncReplicas, boolean compacted, long deleteRetentionMs, boolean expires, boolean marksFirstCopy) {
 
-    public static CopyRules of(TopicSettings settings) {
+    /** The endings of the repartition topics of Kafka Streams, which purges their records as soon as it has read them. */
+    private static final List<String> PURGED =
+            List.of("-repartition", "-subscription-registration-topic", "-subscription-response-topic");
+
+    private static final long MIN_STAMP_INTERVAL_MS = 5_000;
+
+    public static CopyRules of(String topic, TopicSettings settings, int metadataVersion) {
+        boolean limited = settings.delete() && (settings.retentionMs() >= 0 || settings.retentionBytes() >= 0);
         return new CopyRules(
                 settings.minInsyncReplicas(),
                 settings.compact(),
                 settings.compaction().deleteRetentionMs(),
-                settings.delete() && (settings.retentionMs() >= 0 || settings.retentionBytes() >= 0));
+                limited && PURGED.stream().noneMatch(topic::endsWith),
+                metadataVersion >= MetadataVersion.UNATTENDED_STANDBY);
+    }
+
+    /** Returns the interval at which an idle partition stores that it has no lag. Only a compacted one needs to. */
+    long stampIntervalMs() {
+        return compacted ? Math.max(deleteRetentionMs / 8, MIN_STAMP_INTERVAL_MS) : Long.MAX_VALUE;
     }
 }

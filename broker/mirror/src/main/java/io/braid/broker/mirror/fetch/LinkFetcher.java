@@ -39,6 +39,7 @@ final class LinkFetcher {
     /** The most partitions that one turn of the loop activates, or sends in one request for a step. */
     private static final int PAGE = 2_000;
 
+    private static final int MIN_REVISITS = 100;
     private static final long RETRY_TICK_MS = 25;
     private static final long IMAGE_INTERVAL_MS = 100;
     /** The time for which a full set may wait for idle partitions before busy ones must make room. */
@@ -51,6 +52,7 @@ final class LinkFetcher {
     private final ActiveSet active;
     private final StoppedPartitions faults;
     private final Candidates candidates;
+    private final Revisits revisits = new Revisits(nowMs());
     private final SourceMetadata source;
     private final LocalCopies local;
     /** The partitions whose step needs a request. */
@@ -95,11 +97,29 @@ final class LinkFetcher {
                 active.evictBusy(candidates);
             }
             source.closeUnused();
+            revisit();
             poll();
             faults.update(image, link, nowMs());
         });
         String error = candidates.error().isEmpty() && !active.all().isEmpty() ? source.error() : candidates.error();
         return ProgressReport.of(active.all(), faults, candidates, totals, error, nowMs());
+    }
+
+    /** Slows down once the active set is half full, so that partitions with changes find room. */
+    private void revisit() {
+        long nowMs = nowMs();
+        int spare = Math.max(
+                capacity / 2 - active.all().size(),
+                Math.min(MIN_REVISITS, capacity - active.all().size()));
+        int room = candidates.hasFeed() ? Math.min(PAGE, spare) : 0;
+        revisits.poll(
+                image,
+                link,
+                topic -> active.rules(image, topic).stampIntervalMs(),
+                room,
+                nowMs,
+                (topic, index) ->
+                        active.revisit(image, link, topic, index, nowMs).ifPresent(due::add));
     }
 
     private void poll() {

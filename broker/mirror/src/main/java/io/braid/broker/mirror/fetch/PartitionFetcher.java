@@ -87,7 +87,7 @@ public final class PartitionFetcher {
     private long skipOffset;
     /** Whether the next fetch starts at the last batch, to compare it. */
     private boolean comparing;
-    /** Whether the copy was empty when this fetcher started, and has not caught up since. */
+    /** Whether the copy has not caught up since it had no offsets. */
     private boolean firstCopy;
 
     private long lagSinceMs;
@@ -142,6 +142,10 @@ public final class PartitionFetcher {
         return !sourceId.equals(Uuid.ZERO_UUID);
     }
 
+    CopyRules rules() {
+        return rules;
+    }
+
     public void onRules(CopyRules changed) {
         rules = changed;
     }
@@ -151,12 +155,13 @@ public final class PartitionFetcher {
         if (step != Step.POSITION) {
             return;
         }
-        firstCopy |= stored.endOffset() == 0;
+        SyncStamp stamp = SyncStamp.decode(stored.copy().syncedMs(), rules);
+        firstCopy |= stored.endOffset() == 0 || stamp.firstCopy();
         position = stored;
         startOffset = stored.logStartOffset();
         endOffset = stored.endOffset();
         last = LastBatch.of(stored.copy());
-        storedSyncMs = stored.copy().syncedMs();
+        storedSyncMs = stamp.timeMs();
         skipOffset = 0;
         comparing = false;
         clock.onPosition(storedSyncMs);
@@ -187,6 +192,11 @@ public final class PartitionFetcher {
             retry(recreated ? describe(Errors.INCONSISTENT_TOPIC_ID) : describe(error), nowMs);
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the topic has been missing for so long that another broker should confirm it. */
+    boolean doubtsMetadata(long nowMs) {
+        return nowMs - topicMissingSinceMs >= CONFIRM_MS / 10;
     }
 
     /** Starts to fetch from a leader. Has no effect if {@link #onTopic} has just rejected the metadata. */
@@ -362,9 +372,7 @@ public final class PartitionFetcher {
         }
         // An idle compacted partition stores its time now and then, so that the next leader does not suspect a long
         // lag.
-        boolean storesTime = rules.compacted()
-                && endOffset > startOffset
-                && clock.fetchedMs() - storedSyncMs > Math.max(rules.deleteRetentionMs() / 4, 60_000);
+        boolean storesTime = endOffset > startOffset && clock.fetchedMs() - storedSyncMs > rules.stampIntervalMs();
         return sourceStart > startOffset || storesTime
                 ? append(change(CopiedBatches.none(endOffset)), asOfMs)
                 : Optional.empty();
@@ -429,7 +437,7 @@ public final class PartitionFetcher {
         observe(nowMs);
         storedSyncMs = clock.fetchedMs();
         clock.onAppend();
-        return Optional.of(copy.logStart(startOffset).syncedAt(storedSyncMs));
+        return Optional.of(copy.logStart(startOffset).syncedAt(new SyncStamp(storedSyncMs, firstCopy).encode(rules)));
     }
 
     private void observe(long nowMs) {

@@ -35,6 +35,10 @@ final class SourceMetadata {
     private int nextAddress;
     private SourceConnection connection;
     private boolean requesting;
+
+    /** Whether the last response may be stale, so that the next request goes to another address. */
+    private boolean doubted;
+
     private String error = "";
 
     SourceMetadata(LinkFetcher link, SourceConnector connector, String clusterId) {
@@ -87,9 +91,11 @@ final class SourceMetadata {
     private void finish(Map<String, List<ActivePartition>> left, String problem) {
         requesting = false;
         error = problem;
-        if (!problem.isEmpty() && connection != null) {
+        if ((doubted || !problem.isEmpty()) && connection != null) {
             connection.close();
+            connection = null;
         }
+        doubted = false;
         for (List<ActivePartition> partitions : left.values()) {
             for (ActivePartition partition : partitions) {
                 partition.waiting = false;
@@ -136,6 +142,7 @@ final class SourceMetadata {
         PartitionFetcher core = partition.core;
         Errors topicError = Errors.forCode(topic.errorCode());
         core.onTopic(topicError, topic.topicId(), nowMs).ifPresent(stop -> link.append(partition, stop));
+        doubted |= core.doubtsMetadata(nowMs);
         if (core.step() == PartitionFetcher.Step.LEADER && core.retryAtMs() <= nowMs) {
             MetadataResponseBroker leader =
                     found == null ? null : response.brokers().find(found.leaderId());

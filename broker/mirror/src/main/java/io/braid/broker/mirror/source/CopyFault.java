@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.source;
 
+import io.braid.image.TopicMirror;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -7,8 +8,8 @@ import java.util.Optional;
 public enum CopyFault {
     NONE(0, "", ""),
     TRUNCATED(1, "source_truncated", "the source has truncated or replaced records that were already copied"),
-    RECREATED(2, "source_recreated", "the source topic was deleted and created again"),
-    DELETED(3, "source_deleted", "the source topic was deleted"),
+    RECREATED(2, TopicMirror.Fault.SOURCE_RECREATED, "the source topic was deleted and created again"),
+    DELETED(3, TopicMirror.Fault.SOURCE_DELETED, "the source topic was deleted"),
     OVERTAKEN(4, "source_expired", "the source's retention deleted records before they were copied"),
     COMPACTED(
             5,

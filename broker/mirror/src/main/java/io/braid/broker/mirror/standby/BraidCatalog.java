@@ -73,6 +73,11 @@ public final class BraidCatalog implements SourceCatalog {
     }
 
     @Override
+    public boolean hidesTopics() {
+        return feeds.isEmpty();
+    }
+
+    @Override
     public List<SourceTopic> describe(List<String> topics) {
         return kafka.describe(topics);
     }

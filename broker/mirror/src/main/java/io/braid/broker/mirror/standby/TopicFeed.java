@@ -206,7 +206,12 @@ final class TopicFeed {
         SourceTopic.Settings settings = new SourceTopic.Settings(
                 topic.settings(), inherited.computeIfAbsent(rulesOf(topic.name()), this::inherit));
         return new SourceTopic(
-                topic.name(), topic.id(), topic.partitionCount(), Optional.of(settings), topic.replicas());
+                topic.name(),
+                topic.id(),
+                topic.partitionCount(),
+                Optional.of(settings),
+                topic.replicas(),
+                topic.viewable());
     }
 
     /** Returns the prefixes of the rules that match a name, shortest first. */

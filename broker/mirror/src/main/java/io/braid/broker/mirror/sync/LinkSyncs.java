@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.PermittedLogins;
@@ -42,9 +43,14 @@ public final class LinkSyncs {
     private final ClusterOffsets offsets;
     private final TopicDiscovery discovery;
     private final Access access;
+    private final CopyContents.Ends ends;
+    private final TopicSettingsCache settings;
 
     /** Starts no thread. */
-    public LinkSyncs(Node node, TopicDiscovery discovery, Access access) {
+    public LinkSyncs(
+            Node node, TopicDiscovery discovery, Access access, CopyContents.Ends ends, TopicSettingsCache settings) {
+        this.ends = ends;
+        this.settings = settings;
         this.metadata = node.metadata();
         this.offsets = new ClusterOffsets(node);
         this.discovery = discovery;
@@ -64,7 +70,10 @@ public final class LinkSyncs {
                         local,
                         catalogs,
                         logins,
-                        new TopicSync(local, discovery),
+                        new TopicSync(
+                                local,
+                                discovery,
+                                new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
                         new OffsetSync(local, offsets),
                         new AccessSync(local, access)));
     }

@@ -15,6 +15,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -58,16 +60,21 @@ final class RuleSync {
         prefixes.addAll(claimed.keySet());
         List<ConfigChange> changes = new ArrayList<>();
         for (String prefix : prefixes) {
-            Map<String, String> here = image.config(ClusterImage.PREFIX_RULE_RESOURCE, prefix);
-            Map<String, String> wanted = copyable(image, prefix, source.getOrDefault(prefix, Map.of()), found);
+            Map<String, String> claim = claimed.getOrDefault(prefix, Configs.EMPTY);
+            Map<String, String> here = new TreeMap<>(image.config(ClusterImage.PREFIX_RULE_RESOURCE, prefix));
+            Map<String, String> tiering = localTiering(here, claim);
+            Map<String, String> offered = new TreeMap<>(source.getOrDefault(prefix, Map.of()));
+            offered.keySet().removeAll(tiering.keySet());
+            here.keySet().removeAll(tiering.keySet());
+            Map<String, String> wanted = copyable(image, prefix, offered, found);
             if (wanted.equals(here) || link.promoted().contains(prefix)) {
                 continue;
             }
-            Optional<String> obstacle = here.isEmpty() || here.equals(claimed.get(prefix))
+            Optional<String> obstacle = here.isEmpty() || withoutTiering(here).equals(withoutTiering(claim))
                     ? obstacle(image, link, prefix)
                     : Optional.of("the rule was set on this cluster");
             if (obstacle.isEmpty()) {
-                List<Operation> operations = wanted.entrySet().stream()
+                List<Operation> operations = Stream.concat(wanted.entrySet().stream(), tiering.entrySet().stream())
                         .map(setting -> Operation.set(setting.getKey(), setting.getValue()))
                         .toList();
                 changes.add(claims.set(prefix, wanted));
@@ -91,6 +98,20 @@ final class RuleSync {
                             ""));
         }
         notes = found;
+    }
+
+    /** Returns the tiering settings that an operator has added to a rule here. The link leaves them alone. */
+    private static Map<String, String> localTiering(Map<String, String> rule, Map<String, String> claim) {
+        Map<String, String> tiering = new TreeMap<>(rule);
+        tiering.keySet().retainAll(TopicMirror.TIERING_KEYS);
+        tiering.entrySet().removeAll(claim.entrySet());
+        return tiering;
+    }
+
+    private static Map<String, String> withoutTiering(Map<String, String> rule) {
+        Map<String, String> rest = new TreeMap<>(rule);
+        rest.keySet().removeAll(TopicMirror.TIERING_KEYS);
+        return rest;
     }
 
     private static Optional<String> obstacle(ClusterImage image, MirrorLink link, String prefix) {

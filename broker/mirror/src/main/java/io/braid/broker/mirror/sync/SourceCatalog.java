@@ -66,6 +66,11 @@ public interface SourceCatalog extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns whether the source omits the topics that the link may not describe, as if they were deleted. */
+    default boolean hidesTopics() {
+        return true;
+    }
+
     /** Returns the current state of up to 1,000 topics, with {@link SourceTopic#missing} for unknown ones. */
     List<SourceTopic> describe(List<String> topics);
 

@@ -12,8 +12,15 @@ import org.apache.kafka.common.Uuid;
  * @param partitionCount 0 if the topic does not exist
  * @param settings empty if the link may not read them
  * @param replicas the replication factor, or 0 if the source does not report it
+ * @param viewable whether a Braid source stores the topic where views can cover it, even if it is compacted by now
  */
-public record SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings, int replicas) {
+public record SourceTopic(
+        String name, Uuid id, int partitionCount, Optional<Settings> settings, int replicas, boolean viewable) {
+
+    public SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings, int replicas) {
+        this(name, id, partitionCount, settings, replicas, false);
+    }
+
     public SourceTopic(String name, Uuid id, int partitionCount, Optional<Settings> settings) {
         this(name, id, partitionCount, settings, 0);
     }

@@ -175,9 +175,10 @@ public final class TopicDiscovery {
                 replicas = possible;
             }
             Configs own = settings(source, replicas).orElse(SettingRules.KEEP_EVERYTHING);
-            boolean compacted = configs.effective(
-                            TopicKeys.CLEANUP, image.prefixRules().settings(source.name(), own), dynamic)
-                    .contains("compact");
+            boolean compacted =
+                    configs.effective(TopicKeys.CLEANUP, image.prefixRules().settings(source.name(), own), dynamic)
+                                    .contains("compact")
+                            && !needsViewablePool(source);
             boolean hasId = !source.id().equals(Uuid.ZERO_UUID);
             (hasId ? withIds : withoutIds)
                     .add(new NewTopic(
@@ -190,6 +191,11 @@ public final class TopicDiscovery {
                             own));
         }
 
+        /** A rule can compact a topic under a view, and views cannot cover the pool of the topics created as compacted. */
+        private boolean needsViewablePool(SourceTopic source) {
+            return source.viewable() || image.views().stream().anyMatch(view -> view.covers(source.name()));
+        }
+
         /**
          * Stops a copy whose source topic was deleted or replaced. A source broker with stale metadata, or a revoked
          * permission, gives the same impression, so the copy resumes if the topic reappears with its id.
@@ -198,7 +204,7 @@ public final class TopicDiscovery {
             TopicMirror mirror = local.mirror().orElseThrow();
             String fault = mirror.fault(TopicMirror.Fault.ALL_PARTITIONS).orElse("");
             boolean same = source.exists() && isSourceOf(source.id(), local);
-            if (same && hasIds(source.id(), mirror) && (fault.equals(DELETED) || fault.equals(RECREATED))) {
+            if (same && hasIds(source.id(), mirror) && local.isOrphanedCopy()) {
                 setFault(local, "");
             } else if (!same) {
                 note(

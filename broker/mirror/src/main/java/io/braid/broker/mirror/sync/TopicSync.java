@@ -11,8 +11,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Runs the rounds that copy a link's topics, partitions and settings. Owned by the sync thread; blocks. */
 final class TopicSync {
@@ -27,12 +30,17 @@ final class TopicSync {
     private boolean retriesOverflowed;
     private final RuleSync rules;
     private final ViewSync views;
+    private final Orphans orphans;
     private SyncNotes notes = new SyncNotes();
 
     /** The image at the start of the previous round, or null if the next round must read everything. */
     private ClusterImage previous;
 
-    TopicSync(LocalLink local, TopicDiscovery discovery) {
+    /** The image before any rule changed in the current round or in the failed ones before it, or null. */
+    private ClusterImage beforeRules;
+
+    TopicSync(LocalLink local, TopicDiscovery discovery, Orphans orphans) {
+        this.orphans = orphans;
         this.local = local;
         this.discovery = discovery;
         this.rules = new RuleSync(local);
@@ -49,7 +57,7 @@ final class TopicSync {
 
     /** Returns whether only a complete round will retry all topics that could not be copied. */
     boolean needsCompleteRound() {
-        return retriesOverflowed || notes.hasDroppedGaps();
+        return retriesOverflowed || notes.hasDroppedGaps() || orphans.overflowed();
     }
 
     /** Makes the next round read everything. */
@@ -61,12 +69,19 @@ final class TopicSync {
     boolean run(SourceCatalog catalog) {
         ClusterImage image = local.image();
         MirrorLink link = local.in(image);
-        boolean all = previous == null || !retryDeletedHere(link, image.changesSince(previous));
+
+        boolean all = previous == null
+                || previous.metadataVersion() != image.metadataVersion()
+                || !retryDeletedHere(link, image.changesSince(previous));
         if (!all) {
             retryViewsCreatedHere(image);
         }
         previous = null;
-        Round round = new Round(image.topicNames("", ""));
+        beforeRules = beforeRules == null ? image : beforeRules;
+        Round round = new Round(catalog, image.topicNames("", ""));
+        if (all) {
+            orphans.onCompleteRound();
+        }
         retriesOverflowed &= !all;
         catalog.rules(all).ifPresent(rules::run); // first, so that topics inherit from them instead of overriding
         boolean complete = catalog.topics(link::matches, all, round::apply);
@@ -76,6 +91,8 @@ final class TopicSync {
         } else {
             Pages.of(List.copyOf(round.overdue), KafkaCatalog.PAGE)
                     .forEach(page -> round.apply(catalog.describe(page)));
+
+            round.apply(orphans.deleteEmpty(orphans.waiting(), catalog.hidesTopics()));
             notes.addAll(round.found);
         }
         // A topic that is promoted is no longer missing, and the source reports no change for it.
@@ -83,13 +100,17 @@ final class TopicSync {
                 .filter(gap -> !link.selects(gap.subject()))
                 .forEach(gap -> notes.remove(Kind.TOPIC, gap.subject()));
         previous = image;
+        beforeRules = null;
         return complete;
     }
 
     /** Schedules locally deleted topics to be copied again, and returns false if there are too many to remember. */
     private boolean retryDeletedHere(MirrorLink link, ImageChanges changes) {
         for (TopicImage deleted : changes.topicsDeleted()) {
-            if (link.selects(deleted.name()) && retries.add(deleted.name()) && retries.size() > MAX_RETRIES) {
+            if (link.selects(deleted.name())
+                    && !orphans.hasDeleted(deleted)
+                    && retries.add(deleted.name())
+                    && retries.size() > MAX_RETRIES) {
                 return false;
             }
         }
@@ -108,11 +129,13 @@ final class TopicSync {
         /** The local topics at the start, in name order; {@link #seen} has a bit for each. */
         private final List<String> localNames;
 
+        private final SourceCatalog catalog;
         private final BitSet seen = new BitSet();
         private final SortedSet<String> overdue = new TreeSet<>(retries);
         private final SyncNotes found = new SyncNotes();
 
-        Round(List<String> localNames) {
+        Round(SourceCatalog catalog, List<String> localNames) {
+            this.catalog = catalog;
             this.localNames = localNames;
             retries.clear();
         }
@@ -121,14 +144,26 @@ final class TopicSync {
             for (SourceTopic topic : topics) {
                 overdue.remove(topic.name());
                 notes.remove(Kind.TOPIC, topic.name());
+                found.remove(Kind.TOPIC, topic.name());
                 int at = Collections.binarySearch(localNames, topic.name());
                 if (at >= 0) {
                     seen.set(at);
                 }
             }
             views.deleteOutdated(topics);
+            List<SyncNote> planned = new ArrayList<>();
+            copy(topics, planned::add);
+            List<SourceTopic> replaced = orphans.deleteEmpty(topics, catalog.hidesTopics());
+            orphans.pinRetention(topics, beforeRules);
+            Set<String> names = replaced.stream().map(SourceTopic::name).collect(Collectors.toSet());
+            planned.stream().filter(note -> !names.contains(note.subject())).forEach(found::add);
+            copy(replaced, found::add);
+        }
+
+        private void copy(List<SourceTopic> topics, Consumer<SyncNote> onNote) {
+            orphans.beforeCopying(topics);
             ClusterImage image = local.image();
-            for (TopicDiscovery.Step step : discovery.plan(image, local.in(image), topics, found::add)) {
+            for (TopicDiscovery.Step step : discovery.plan(image, local.in(image), topics, onNote)) {
                 List<CommandResult.Item> items = CommandItems.of(
                         local.submit(step.command()), step.topics().size());
                 for (int i = 0; i < step.topics().size(); i++) {

@@ -36,14 +36,14 @@ class PartitionFetcherTest {
 
     private static final long HOUR_MS = 3_600_000;
     private static final Uuid SOURCE_ID = new Uuid(7, 7);
-    private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true);
-    private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false);
+    private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true, true);
+    private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false, true);
     private static final SourceLeader NEW = new SourceLeader(true, true);
     private static final SourceLeader OLD = new SourceLeader(false, false);
     private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
-    private long nowMs = 100 * HOUR_MS;
+    private long nowMs = 500_000 * HOUR_MS;
     private PartitionFetcher fetcher;
 
     @Test
@@ -119,8 +119,47 @@ class PartitionFetcherTest {
     }
 
     @Test
+    void firstCopySkipsAheadAfterARestartUntilItHasCaughtUp() {
+        start(PLAIN, NEW, CopyPosition.EMPTY);
+        start(PLAIN, NEW, commit(fetch(batch(0, "a", 0, 1), 51)));
+        assertThat(outOfRange(50)).isEmpty();
+
+        start(PLAIN, NEW, commit(fetch(batch(0, "a", 50), 51)));
+
+        assertStops(outOfRange(70), CopyFault.OVERTAKEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, NONE", "2, COMPACTED"})
+    void firstCopyRemembersItsStartAfterARestart(int hours, CopyFault fault) {
+        start(COMPACTED, NEW, CopyPosition.EMPTY);
+        start(COMPACTED, NEW, commit(fetch(batch(0, "a", 0, 1), 20)));
+        nowMs += hours * HOUR_MS;
+
+        assertThat(commit(fetch(batch(0, "a", 15), 20)).copy().fault()).isEqualTo(fault.code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 450000000000", "false, 1800000000000"})
+    void firstCopyStoresAQuarterOfItsTimeOnceAllBrokersKnowThat(boolean marks, long storedMs) {
+        start(new CopyRules(1, false, HOUR_MS, true, marks), NEW, CopyPosition.EMPTY);
+
+        assertThat(commit(fetch(batch(0, "a", 0), 20)).copy().syncedMs()).isEqualTo(storedMs);
+    }
+
+    @Test
+    void revisitedPartitionDoesNotCountItsIdleTimeAsLag() {
+        start(COMPACTED, NEW, stored(0));
+        nowMs += 5 * HOUR_MS;
+        start(COMPACTED, NEW, commit(fetch(NO_RECORDS, 10)));
+        nowMs += HOUR_MS / 2;
+
+        assertThat(commit(fetch(batch(5, "a", 15), 20)).endOffset()).isEqualTo(16);
+    }
+
+    @Test
     void copyFollowsRecordsThatAnApplicationDeleted() {
-        start(new CopyRules(1, false, HOUR_MS, false), NEW, stored(0));
+        start(new CopyRules(1, false, HOUR_MS, false, true), NEW, stored(0));
         outOfRange(50);
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
 
@@ -178,6 +217,8 @@ class PartitionFetcherTest {
         assertThat(fetcher.onTopic(error, new Uuid(id, id), nowMs)).isEmpty();
         fetcher.onLeader(NEW, nowMs);
         assertThat(fetcher.step()).isEqualTo(Step.LEADER);
+        assertThat(fetcher.doubtsMetadata(nowMs)).isFalse();
+        assertThat(fetcher.doubtsMetadata(nowMs + 1_000)).isTrue();
 
         assertStops(fetcher.onTopic(error, new Uuid(id, id), nowMs + PartitionFetcher.CONFIRM_MS), fault);
     }

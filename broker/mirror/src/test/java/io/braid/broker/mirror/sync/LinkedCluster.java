@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.link.CopyEnd;
+import io.braid.broker.peer.OffsetRangesRequest.Partition;
+import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -20,6 +24,7 @@ import io.braid.image.Promotion;
 import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +47,9 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
     /** Whether the source reports only changes, of which there are none. */
     boolean byChange;
 
+    /** The offsets of every copy. */
+    Range range = new Range(0, 1);
+
     int commands;
     private long ids;
 
@@ -51,10 +59,27 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
         try {
             TopicConfigs configs = new TopicConfigs(NodeKeys.TABLE.parse(Map.of()));
             TopicDefaults defaults = new TopicDefaults(-1, -1, 100);
-            topicSync = new TopicSync(local, new TopicDiscovery(1, configs, defaults, PoolPolicy.DEFAULT, this::newId));
+            topicSync = new TopicSync(
+                    local,
+                    new TopicDiscovery(1, configs, defaults, PoolPolicy.DEFAULT, this::newId),
+                    new Orphans(
+                            local,
+                            new CopyContents(LINK, this::ends, this::ranges),
+                            new TopicSettingsCache(configs, 1)));
         } catch (io.braid.broker.config.ConfigException e) {
             throw new AssertionError(e);
         }
+    }
+
+    private CompletableFuture<List<CopyEnd>> ends(Uuid link, ClusterImage image, List<Partition> partitions) {
+        return range.isKnown()
+                ? CompletableFuture.completedFuture(
+                        Collections.nCopies(partitions.size(), new CopyEnd(range.highWatermark(), 0, 0, -1, "")))
+                : CompletableFuture.failedFuture(new IllegalStateException("no leader"));
+    }
+
+    private List<Range> ranges(List<Partition> partitions) {
+        return Collections.nCopies(partitions.size(), range);
     }
 
     private Uuid newId() {
@@ -148,5 +173,10 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
             offsets.forEach(sink::onOffsets);
         }
         return all || !byChange;
+    }
+
+    @Override
+    public boolean hidesTopics() {
+        return !byChange;
     }
 }

@@ -3,8 +3,10 @@ package io.braid.broker.mirror.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +213,24 @@ class TopicSyncTest {
 
         rules.run(Map.of());
         assertThat(cluster.image().settings(cluster.topic("a.x.t"))).isEmpty();
+    }
+
+    @Test
+    void ruleFollowsTheSourceAndKeepsTheTieringThatWasSetHere() {
+        RuleSync rules = new RuleSync(cluster.local);
+        rules.run(Map.of("a.", Map.of("retention.ms", "5", "local.retention.ms", "4")));
+        var tier = List.of(
+                ConfigChange.Operation.set("remote.storage.enable", "true"),
+                ConfigChange.Operation.set("local.retention.ms", "1"));
+        cluster.controller.apply(new Command.AlterConfigs(
+                List.of(new ConfigChange(ClusterImage.PREFIX_RULE_RESOURCE, "a.", false, tier)), false));
+
+        rules.run(
+                Map.of("a.", Map.of("retention.ms", "9", "local.retention.ms", "4", "remote.storage.enable", "true")));
+
+        assertThat(rules.notes().list()).isEmpty();
+        assertThat(cluster.image().config(ClusterImage.PREFIX_RULE_RESOURCE, "a."))
+                .isEqualTo(Map.of("retention.ms", "9", "local.retention.ms", "1", "remote.storage.enable", "true"));
     }
 
     @Test

@@ -56,7 +56,7 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
     boolean acceptsCopies(Uuid topicId, int partition) {
         return newest.get()
                 .topic(topicId)
-                .filter(topic -> topic.acceptsCopies() && partition < topic.partitionCount())
+                .filter(topic -> topic.acceptsCopies() && !topic.isOrphanedCopy() && partition < topic.partitionCount())
                 .isPresent();
     }
 }

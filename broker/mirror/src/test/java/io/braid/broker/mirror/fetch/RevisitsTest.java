@@ -1,0 +1,58 @@
+package io.braid.broker.mirror.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import io.braid.image.MirrorLink;
+import io.braid.image.MirrorSource;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.SecretSettings;
+import io.braid.image.TopicImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class RevisitsTest {
+    private static final long HOUR_MS = 3_600_000;
+    private static final MirrorLink LINK = MirrorLink.of(
+            new Uuid(1, 1), "east", new MirrorSource("source:9092", SecretSettings.NONE, "source"), List.of(), 0);
+
+    @Test
+    void eachCompactedPartitionIsVisitedOncePerInterval() {
+        Map<String, CopyRules> rules = Map.of(
+                "brief",
+                new CopyRules(1, true, 8 * HOUR_MS, false, true),
+                "usual",
+                new CopyRules(1, true, 24 * HOUR_MS, false, true),
+                "plain",
+                new CopyRules(1, false, HOUR_MS, true, true));
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                1, rules.keySet().stream().map(RevisitsTest::copy).toList());
+        Revisits revisits = new Revisits(0);
+        Map<String, Integer> visits = new HashMap<>();
+
+        for (long nowMs = 0; nowMs < 7 * HOUR_MS; nowMs += 5_000) {
+            revisits.poll(
+                    image,
+                    LINK,
+                    topic -> rules.get(topic.name()).stampIntervalMs(),
+                    1,
+                    nowMs,
+                    (topic, index) -> visits.merge(topic.name() + index, 1, Integer::sum));
+        }
+
+        assertThat(visits).isEqualTo(Map.of("brief0", 6, "brief1", 6, "usual0", 2, "usual1", 2));
+    }
+
+    private static MetadataRecord copy(String name) {
+        Placements placements = Placements.of(new Placement(0, 0, 0, 1, 1));
+        return new MetadataRecord.TopicCreated(
+                new TopicImage(new Uuid(2, name.hashCode()), name, 2, false, placements, Configs.EMPTY)
+                        .withMirror(LINK.newTopic(true)));
+    }
+}
