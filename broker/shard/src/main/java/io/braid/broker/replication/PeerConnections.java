@@ -5,6 +5,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.network.ReconnectingLink;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,16 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/**
- * Keeps one connection to each broker. A connection is opened by the first request. A host that loses power closes no
- * socket, so the connection is replaced not only when it closes, but also when the broker has registered again or has
- * been silent for the entire timeout of a request. Thread-safe.
- */
+/** Keeps one {@link ReconnectingLink} to each broker, and replaces it when the broker has registered again. Thread-safe. */
 public final class PeerConnections implements PeerCalls, AutoCloseable {
     private static final short VERSION = 0;
 
@@ -39,51 +33,7 @@ public final class PeerConnections implements PeerCalls, AutoCloseable {
     }
 
     /** The connection to one registration of a broker. */
-    private static final class Peer {
-        private final Endpoint at;
-        private final long brokerEpoch;
-        private final CompletableFuture<ProtocolClient> client;
-        private final AtomicLong responses = new AtomicLong();
-        private final AtomicInteger inFlight = new AtomicInteger();
-        private volatile boolean silent;
-
-        Peer(Endpoint at, long brokerEpoch, CompletableFuture<ProtocolClient> client) {
-            this.at = at;
-            this.brokerEpoch = brokerEpoch;
-            this.client = client;
-        }
-
-        boolean usable(Endpoint now, long epochNow) {
-            return at.equals(now)
-                    && brokerEpoch >= epochNow
-                    && !silent
-                    && (!client.isDone()
-                            || (!client.isCompletedExceptionally()
-                                    && client.join().isOpen()));
-        }
-
-        /** Closes a silent connection only after its last request, because a slow one, such as an upload, may succeed. */
-        CompletableFuture<ApiMessage> send(short apiKey, ApiMessage request, Duration timeout) {
-            long before = responses.get();
-            inFlight.incrementAndGet();
-            return client.thenCompose(connected -> connected
-                    .send(apiKey, VERSION, request, timeout)
-                    .whenComplete((response, failure) -> {
-                        if (failure == null) {
-                            responses.incrementAndGet();
-                        } else if (failure instanceof TimeoutException && responses.get() == before) {
-                            silent = true;
-                        }
-                        if (inFlight.decrementAndGet() == 0 && silent) {
-                            connected.close();
-                        }
-                    }));
-        }
-
-        void close() {
-            var unused = client.thenAccept(ProtocolClient::close);
-        }
-    }
+    private record Peer(Endpoint at, long brokerEpoch, ReconnectingLink link) {}
 
     @Override
     public CompletableFuture<ApiMessage> send(int brokerId, short apiKey, ApiMessage request, Duration timeout) {
@@ -93,24 +43,29 @@ public final class PeerConnections implements PeerCalls, AutoCloseable {
             return CompletableFuture.failedFuture(new IOException("unknown broker " + brokerId));
         }
         Peer peer = peers.compute(brokerId, (id, known) -> {
-            if (known != null && known.usable(at.get(), broker.get().epoch())) {
+            if (known != null
+                    && known.at().equals(at.get())
+                    && known.brokerEpoch() >= broker.get().epoch()) {
                 return known;
             }
-            if (known != null && !known.silent) {
-                known.close();
+            if (known != null) {
+                known.link().close();
             }
             return new Peer(
                     at.get(),
                     broker.get().epoch(),
-                    ProtocolClient.connect(at.get().host(), at.get().port(), ReplicationApis.CATALOG, group, options));
+                    new ReconnectingLink(
+                            () -> ProtocolClient.connect(
+                                    at.get().host(), at.get().port(), ReplicationApis.CATALOG, group, options),
+                            ReconnectingLink.Retirement.WHEN_IDLE));
         });
-        return peer.send(apiKey, request, timeout);
+        return peer.link().send(apiKey, VERSION, request, timeout);
     }
 
     @Override
     public void close() {
         closed = true;
-        peers.values().forEach(Peer::close);
+        peers.values().forEach(peer -> peer.link().close());
         peers.clear();
     }
 }
