@@ -1,8 +1,10 @@
 package io.braid.log.merge;
 
 import io.braid.log.config.RewriteConfig;
+import io.braid.protocol.limit.TokenBucket;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the disk load of merging in a log directory: the bytes read per second, and the number of logs that merge
@@ -10,31 +12,32 @@ import java.util.Set;
  * Thread-safe.
  */
 public final class MergeBudget {
-    private static final long BURST_MS = 1000;
+    private static final double BURST_SECONDS = 1;
 
     private int logsAtOnce;
-    private long bytesPerSecond;
+
     private final Set<Integer> merging = new HashSet<>();
     private final Set<Integer> compacting = new HashSet<>();
-    private double available;
+    private final TokenBucket reads;
     /** The part of the available bytes that compaction may use. */
-    private double forCompaction;
+    private final TokenBucket forCompaction;
 
-    private long filledMs = Long.MIN_VALUE;
+    /** The latest wall-clock time, and the sum of its forward steps, because it can be set back. */
+    private long filledMs;
+
+    private long elapsedNs;
 
     public MergeBudget(RewriteConfig config) {
         this.logsAtOnce = config.concurrentLogs();
-        this.bytesPerSecond = config.bytesPerSecond();
-        this.available = bytesPerSecond;
-        this.forCompaction = bytesPerSecond / 2.0;
+        this.reads = new TokenBucket((double) config.bytesPerSecond(), BURST_SECONDS);
+        this.forCompaction = new TokenBucket(reads.rate() / 2, BURST_SECONDS);
     }
 
     /** Changes the limits. Running merges continue. */
     public synchronized void limit(int newLogsAtOnce, long newBytesPerSecond) {
         logsAtOnce = newLogsAtOnce;
-        bytesPerSecond = newBytesPerSecond;
-        available = Math.min(available, (double) newBytesPerSecond);
-        forCompaction = Math.min(forCompaction, newBytesPerSecond / 2.0);
+        reads.rate((double) newBytesPerSecond);
+        forCompaction.rate(reads.rate() / 2);
     }
 
     /** Returns whether merging of adjacent segments is disabled. */
@@ -72,27 +75,24 @@ public final class MergeBudget {
     /** Acquires up to {@code wanted} bytes of read budget. Returns 0 while too little has accumulated. */
     synchronized long take(long wanted, long nowMs) {
         fill(nowMs);
-        long piece = Math.min(wanted, bytesPerSecond);
-        if (available < piece) {
+        long piece = Math.min(wanted, (long) reads.rate());
+        if (reads.available() < piece) {
             return 0;
         }
-        available -= piece;
+        reads.charge((double) piece);
         return piece;
     }
 
     private void fill(long nowMs) {
-        if (filledMs == Long.MIN_VALUE) {
-            filledMs = nowMs;
-        }
-        double more = Math.max(0, Math.min(nowMs - filledMs, BURST_MS)) / 1000.0 * bytesPerSecond;
-        available = Math.min((double) bytesPerSecond, available + more);
-        forCompaction = Math.min(bytesPerSecond / 2.0, forCompaction + more / 2);
+        elapsedNs += TimeUnit.MILLISECONDS.toNanos(Math.max(0, Math.min(nowMs - filledMs, 1000)));
+        reads.at(elapsedNs);
+        forCompaction.at(elapsedNs);
         filledMs = nowMs;
     }
 
     /** Refunds the budget that was acquired but not used, or charges for reading more than was acquired. */
     synchronized void settle(long taken, long read) {
-        available = Math.min((double) bytesPerSecond, available + taken - read);
+        reads.charge((double) (read - taken));
     }
 
     /**
@@ -101,8 +101,8 @@ public final class MergeBudget {
      */
     synchronized void spend(long read, long nowMs) {
         fill(nowMs);
-        double paid = Math.min(forCompaction, (double) read);
-        forCompaction -= paid;
-        available -= paid;
+        double paid = Math.min(forCompaction.available(), (double) read);
+        forCompaction.charge(paid);
+        reads.charge(paid);
     }
 }

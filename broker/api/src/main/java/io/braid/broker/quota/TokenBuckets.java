@@ -1,6 +1,7 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.quota.ClientQuotas.Quota;
+import io.braid.protocol.limit.TokenBucket;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -98,7 +99,7 @@ public final class TokenBuckets {
     private long update(QuotaKey key, Quota quota, String owner, long nowNs, ToLongFunction<TokenBucket> action) {
         long[] result = new long[1];
         buckets.compute(id(key, quota, owner, nowNs), (id, known) -> {
-            TokenBucket bucket = known != null ? known : new TokenBucket(quota.rate(), burstSeconds(key), nowNs);
+            TokenBucket bucket = known != null ? known : new TokenBucket(quota.rate(), burstSeconds(key)).at(nowNs);
             result[0] = action.applyAsLong(bucket);
             return bucket;
         });

@@ -43,6 +43,7 @@ import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.braid.image.Location;
 import io.braid.image.TopicImage;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -105,8 +106,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private final Suspensions suspensions = new Suspensions();
     private final QueueBudget budget;
     // Separate limits keep descriptions from delaying the start of a queue.
-    private final TaskLimit watchSurveys = new TaskLimit(MAX_SURVEYS);
-    private final TaskLimit statusSurveys = new TaskLimit(MAX_SURVEYS);
+    private final ConcurrencyLimiter watchSurveys = new ConcurrencyLimiter(MAX_SURVEYS);
+    private final ConcurrencyLimiter statusSurveys = new ConcurrencyLimiter(MAX_SURVEYS);
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
@@ -125,7 +126,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private CoordinatorPartition<QueueCore, QueueRecord, QueueRequest<?>> createPartition(
             TopicImage topic, int partition) {
         int shardId = topic.shardOf(partition);
-        TaskLimit sends = new TaskLimit(MAX_SENDS_PER_SHARD);
+        ConcurrencyLimiter sends = new ConcurrencyLimiter(MAX_SENDS_PER_SHARD);
         Executor inbox = task -> post(shardId, core -> task.run());
         QueueCore.Environment environment = new QueueCore.Environment(
                 shardId,
@@ -251,9 +252,9 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     }
 
     private CompletableFuture<List<QueueStatus>> complete(UnloadedQueues.Listing listing, boolean details) {
-        TaskLimit limit = new TaskLimit(MAX_STATUS_READS);
+        ConcurrencyLimiter limit = new ConcurrencyLimiter(MAX_STATUS_READS);
         return Futures.all(listing.unread().stream()
-                        .map(summary -> limit.run(() -> status(summary, details)))
+                        .map(summary -> limit.submit(() -> status(summary, details)))
                         .toList())
                 .thenApply(read -> Stream.concat(read.stream(), listing.complete().stream())
                         .toList());

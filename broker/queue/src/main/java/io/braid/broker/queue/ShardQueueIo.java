@@ -11,6 +11,7 @@ import io.braid.broker.queue.read.LogScanner;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
 import io.braid.image.TopicImage;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -26,14 +27,20 @@ final class ShardQueueIo implements QueueIo {
 
     private final QueueService.Node node;
     private final QueueReads reads;
-    private final TaskLimit sends;
+    private final ConcurrencyLimiter sends;
     private final int shardId;
     private final QueueId id;
     private final int storedAs;
     private final LogWatch watch;
 
     /** @param sends limits the batches of dead letters in memory */
-    ShardQueueIo(QueueService.Node node, QueueReads reads, TaskLimit sends, int shardId, QueueId id, LogWatch watch) {
+    ShardQueueIo(
+            QueueService.Node node,
+            QueueReads reads,
+            ConcurrencyLimiter sends,
+            int shardId,
+            QueueId id,
+            LogWatch watch) {
         this.node = node;
         this.reads = reads;
         this.sends = sends;
@@ -93,7 +100,7 @@ final class ShardQueueIo implements QueueIo {
 
     @Override
     public CompletableFuture<Errors> send(DeadLetterBatch batch) {
-        return sends.run(() -> send(batch, false));
+        return sends.submit(() -> send(batch, false));
     }
 
     /** Compresses the batch only if the topic rejects its size. Reports every size limit as MESSAGE_TOO_LARGE. */

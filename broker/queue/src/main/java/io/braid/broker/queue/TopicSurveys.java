@@ -11,6 +11,7 @@ import io.braid.log.read.TopicRanges;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.RemoteScans;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.scan.RangeSet;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -37,7 +38,11 @@ final class TopicSurveys {
      * @param limit bounds the reads that run at the same time
      */
     CompletableFuture<TopicIo.Survey> survey(
-            int shardId, Uuid topicId, long timestampMs, Consumer<Shards.Snapshots> onSnapshot, TaskLimit limit) {
+            int shardId,
+            Uuid topicId,
+            long timestampMs,
+            Consumer<Shards.Snapshots> onSnapshot,
+            ConcurrencyLimiter limit) {
         TopicImage topic = node.image().get().topic(topicId).orElse(null);
         if (topic == null) {
             return CompletableFuture.completedFuture(new TopicIo.Survey());
@@ -55,7 +60,7 @@ final class TopicSurveys {
                             }
                         },
                         () -> failForNow(taken));
-        return taken.thenCompose(snapshot -> limit.run(() -> {
+        return taken.thenCompose(snapshot -> limit.submit(() -> {
             CompletableFuture<TopicIo.Survey> result = new CompletableFuture<>();
             try {
                 node.readers().execute(() -> read(topic, snapshot, timestampMs, result));

@@ -4,6 +4,7 @@ import io.braid.broker.queue.core.TopicIo;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.share.PartitionBits;
 import io.braid.log.index.PartitionKey;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -20,7 +21,7 @@ final class TopicWatch implements FetchInterest {
     }
 
     /** Returns the {@link TopicIo} of a shard. {@code limit} bounds the concurrent surveys. */
-    static TopicIo of(QueueService.Node node, int shardId, Executor inbox, TaskLimit limit) {
+    static TopicIo of(QueueService.Node node, int shardId, Executor inbox, ConcurrencyLimiter limit) {
         return (topicId, timestampMs, listener) -> {
             TopicWatch watch = new TopicWatch(listener, inbox);
             var unused = new TopicSurveys(node)

@@ -1,6 +1,7 @@
 package io.braid.broker.cleaner;
 
 import io.braid.log.compact.CompactionBudget;
+import io.braid.protocol.limit.TokenBucket;
 import java.io.InterruptedIOException;
 import java.util.function.LongSupplier;
 
@@ -10,13 +11,11 @@ import java.util.function.LongSupplier;
  */
 final class CleanerThrottle implements CompactionBudget {
     private static final long MIN_PAUSE_NANOS = 5_000_000;
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private volatile double bytesPerSecond;
     private final LongSupplier nanoTime;
     private final Pause pause;
-    /** The time at which the bytes spent so far are within the rate limit. */
-    private long paidNanos;
+    private final TokenBucket bucket;
 
     /** A sleep that ends early when the cleaner stops. */
     interface Pause {
@@ -28,7 +27,7 @@ final class CleanerThrottle implements CompactionBudget {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoTime = nanoTime;
         this.pause = pause;
-        this.paidNanos = nanoTime.getAsLong();
+        this.bucket = new TokenBucket(bytesPerSecond, 0);
     }
 
     /** Changes the rate limit. May be called from any thread. */
@@ -38,10 +37,9 @@ final class CleanerThrottle implements CompactionBudget {
 
     @Override
     public void spend(long bytes) throws InterruptedIOException {
-        long now = nanoTime.getAsLong();
-        paidNanos = Math.max(paidNanos, now) + (long) (bytes / bytesPerSecond * NANOS_PER_SECOND);
+        bucket.take((double) bytes, bytesPerSecond, nanoTime.getAsLong());
         try {
-            if (!pause.nanos(paidNanos - now >= MIN_PAUSE_NANOS ? paidNanos - now : 0)) {
+            if (!pause.nanos(bucket.debtNs() >= MIN_PAUSE_NANOS ? bucket.debtNs() : 0)) {
                 return;
             }
         } catch (InterruptedException e) {

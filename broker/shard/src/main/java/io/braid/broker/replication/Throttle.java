@@ -1,5 +1,6 @@
 package io.braid.broker.replication;
 
+import io.braid.protocol.limit.TokenBucket;
 import java.util.Optional;
 
 /**
@@ -7,7 +8,7 @@ import java.util.Optional;
  * rate may change at any time, and the new rate also applies to outstanding debt.
  */
 public final class Throttle {
-    private static final double NS_PER_SECOND = 1e9;
+
     private static final long AHEAD_NS = 100_000_000;
     private static final int CHUNKS_PER_SECOND = 50;
     private static final int MIN_CHUNK_BYTES = 1 << 16;
@@ -15,30 +16,24 @@ public final class Throttle {
     /** A limit that also applies to everything that passes this one. */
     private final Optional<Throttle> outer;
 
-    private double bytesPerSecond;
-    private long paidUntilNs;
-    private boolean used;
+    private final TokenBucket bucket;
 
     public Throttle(long bytesPerSecond) {
         this(bytesPerSecond, Optional.empty());
     }
 
     public Throttle(long bytesPerSecond, Optional<Throttle> outer) {
-        this.bytesPerSecond = bytesPerSecond;
+        this.bucket = new TokenBucket((double) bytesPerSecond, 0);
         this.outer = outer;
     }
 
     public synchronized void rate(long newBytesPerSecond, long nowNs) {
-        long owedNs = used ? Math.max(0, paidUntilNs - nowNs) : 0;
-        paidUntilNs = nowNs + (long) Math.min(Long.MAX_VALUE / 4.0, owedNs * (bytesPerSecond / newBytesPerSecond));
-        bytesPerSecond = newBytesPerSecond;
+        bucket.at(nowNs).rate((double) newBytesPerSecond);
     }
 
     /** Records received bytes. */
     public synchronized void add(long bytes, long nowNs) {
-        long from = used && paidUntilNs - nowNs > 0 ? paidUntilNs : nowNs;
-        used = true;
-        paidUntilNs = from + (long) Math.min(Long.MAX_VALUE / 4.0, bytes / bytesPerSecond * NS_PER_SECOND);
+        bucket.at(nowNs).charge((double) bytes);
         outer.ifPresent(limit -> limit.add(bytes, nowNs));
     }
 
@@ -48,13 +43,13 @@ public final class Throttle {
      * for its acknowledgements.
      */
     public synchronized int chunkBytes(int mostBytes) {
-        int own = (int) Math.min(mostBytes, Math.max(MIN_CHUNK_BYTES, bytesPerSecond / CHUNKS_PER_SECOND));
+        int own = (int) Math.min(mostBytes, Math.max(MIN_CHUNK_BYTES, bucket.rate() / CHUNKS_PER_SECOND));
         return outer.isPresent() ? outer.get().chunkBytes(own) : own;
     }
 
     /** Returns the time to wait before the next request, or 0. */
     public synchronized long delayNs(long nowNs) {
-        long own = used ? Math.max(0, paidUntilNs - nowNs - AHEAD_NS) : 0;
+        long own = Math.max(0, bucket.at(nowNs).debtNs() - AHEAD_NS);
         return outer.isPresent() ? Math.max(own, outer.get().delayNs(nowNs)) : own;
     }
 }

@@ -7,6 +7,7 @@ import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import io.braid.protocol.Principal;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

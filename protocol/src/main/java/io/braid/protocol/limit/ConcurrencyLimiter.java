@@ -1,4 +1,4 @@
-package io.braid.broker.http.record;
+package io.braid.protocol.limit;
 
 import io.braid.protocol.Principal;
 import java.util.ArrayDeque;
@@ -11,33 +11,38 @@ import java.util.function.Supplier;
  * Limits the number of concurrent tasks. Waiting users are served round-robin, so a user's next task waits for at most
  * one queued task of each other user. Callers must bound the queue. Thread-safe.
  */
-final class ConcurrencyLimiter {
+public final class ConcurrencyLimiter {
     private final Map<Principal, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>(); // guarded by this
     private int free; // guarded by this
 
-    ConcurrencyLimiter(int atATime) {
+    /** Whether a thread is starting waiting tasks. Tasks that complete immediately would otherwise recurse. */
+    private boolean starting; // guarded by this
+
+    public ConcurrencyLimiter(int atATime) {
         this.free = atATime;
     }
 
     /** Runs a task when a slot is free, either on this thread or on the thread that completed the previous task. */
-    <T> CompletableFuture<T> submit(Principal user, Supplier<CompletableFuture<T>> task) {
+    public <T> CompletableFuture<T> submit(Principal user, Supplier<CompletableFuture<T>> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable turn = () -> {
             if (result.isDone()) { // the caller has canceled the task
                 next();
                 return;
             }
-            var unused = start(task).whenComplete((value, failure) -> {
-                next();
-                if (failure == null) {
-                    result.complete(value);
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
+            var unused = CompletableFuture.completedFuture(task)
+                    .thenCompose(Supplier::get)
+                    .whenComplete((value, failure) -> {
+                        next();
+                        if (failure == null) {
+                            result.complete(value);
+                        } else {
+                            result.completeExceptionally(failure.getCause());
+                        }
+                    });
         };
         synchronized (this) {
-            if (free == 0) {
+            if (free == 0 || starting) {
                 waiting.computeIfAbsent(user, key -> new ArrayDeque<>()).add(turn);
                 return result;
             }
@@ -47,12 +52,9 @@ final class ConcurrencyLimiter {
         return result;
     }
 
-    private static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> task) {
-        try {
-            return task.get();
-        } catch (RuntimeException | StackOverflowError e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    /** Runs the node's own tasks, in order. */
+    public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> task) {
+        return submit(Principal.ANONYMOUS, task);
     }
 
     /** Removes the first task of the first waiting user, and moves that user to the end of the queue. */
@@ -67,13 +69,24 @@ final class ConcurrencyLimiter {
     }
 
     private void next() {
-        Runnable turn;
         synchronized (this) {
-            turn = waiting.isEmpty() ? null : poll();
-            free += turn == null ? 1 : 0;
+            free++;
+            if (starting) {
+                return;
+            }
+            starting = true;
         }
-        if (turn != null) {
+        for (Runnable turn = take(); turn != null; turn = take()) {
             turn.run();
         }
+    }
+
+    private synchronized Runnable take() {
+        starting = free > 0 && !waiting.isEmpty();
+        if (!starting) {
+            return null;
+        }
+        free--;
+        return poll();
     }
 }

@@ -1,4 +1,4 @@
-package io.braid.broker.quota;
+package io.braid.protocol.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ class TokenBucketTest {
 
     @Test
     void burstIsOneSecondAndExcessIsThrottled() {
-        TokenBucket bucket = new TokenBucket(100, 1, 0);
+        TokenBucket bucket = new TokenBucket(100, 1).at(0);
 
         assertThat(bucket.take(100, 100, 0)).isZero();
         assertThat(bucket.take(50, 100, 0)).isEqualTo(500);
@@ -23,7 +23,7 @@ class TokenBucketTest {
 
     @Test
     void longTermUsageNeverExceedsRate() {
-        TokenBucket bucket = new TokenBucket(1_000, 1, 0);
+        TokenBucket bucket = new TokenBucket(1_000, 1).at(0);
         long nowMs = 0;
         long taken = 0;
         while (nowMs < 60_000) {
@@ -35,7 +35,7 @@ class TokenBucketTest {
 
     @Test
     void raisedRateAppliesToExistingDebt() {
-        TokenBucket bucket = new TokenBucket(100, 1, 0);
+        TokenBucket bucket = new TokenBucket(100, 1).at(0);
         assertThat(bucket.take(10_100, 100, 0)).isEqualTo(100_000);
         assertThat(bucket.take(0, 10_000, 0)).isEqualTo(1_000);
         assertThat(bucket.take(0, 10_000, 1_000 * MS)).isZero();
@@ -43,7 +43,7 @@ class TokenBucketTest {
 
     @Test
     void neitherRefundsNorStaleClockReadingsAddQuota() {
-        TokenBucket bucket = new TokenBucket(100, 1, 1_000 * MS);
+        TokenBucket bucket = new TokenBucket(100, 1).at(1_000 * MS);
         bucket.take(-5_000, 100, 1_000 * MS);
         assertThat(bucket.take(200, 100, 0)).isEqualTo(1_000);
         assertThat(bucket.take(0, 100, 1_000 * MS)).isEqualTo(1_000);
