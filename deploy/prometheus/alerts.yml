@@ -309,6 +309,23 @@ groups:
           summary: '{{ $labels.instance }} fails to use the object store.'
           runbook: docs/guides/troubleshoot.md#braidobjectstorefails
 
+      - alert: BraidObjectStoreFenced
+        expr: braid_archive_fenced > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has stopped changing the object store.'
+          runbook: docs/guides/troubleshoot.md#braidobjectstorefenced
+
+      - alert: BraidArchiveDamaged
+        expr: braid_archive_damaged_objects + braid_archive_stranded_objects > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value }} missing, corrupt or stranded objects.'
+          runbook: docs/guides/troubleshoot.md#braidarchivedamaged
+
       - alert: BraidUploadLags
         expr: braid_archive_upload_lag_seconds > braid_archive_upload_interval_seconds + 900
         for: 5m

@@ -166,6 +166,27 @@ tests:
           - exp_labels: {severity: critical, link: east}
             exp_annotations: {summary: Mirror link east has stopped copying 3 partitions., runbook: docs/guides/troubleshoot.md#braidmirrorstopped}
 
+  - name: a fenced store and lasting damage fire alerts, but a prompt repair does not
+    interval: 1m
+    input_series:
+      - {series: 'braid_archive_fenced{instance="a"}', values: '1x10'}
+      - {series: 'braid_archive_fenced{instance="b"}', values: '0x10'}
+      - {series: 'braid_archive_damaged_objects{instance="a"}', values: '2x10'}
+      - {series: 'braid_archive_damaged_objects{instance="b"}', values: '0x5 1 1 0x2'}
+      - {series: 'braid_archive_stranded_objects{instance="a"}', values: '1x10'}
+      - {series: 'braid_archive_stranded_objects{instance="b"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: BraidObjectStoreFenced
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: a has stopped changing the object store., runbook: docs/guides/troubleshoot.md#braidobjectstorefenced}
+      - eval_time: 7m
+        alertname: BraidArchiveDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: 'a has 3 missing, corrupt or stranded objects.', runbook: docs/guides/troubleshoot.md#braidarchivedamaged}
+
   - name: a store outage fires alerts, but one failed request, a long upload interval and disabled backups do not
     interval: 1m
     input_series:

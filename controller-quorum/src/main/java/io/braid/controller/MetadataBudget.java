@@ -117,6 +117,9 @@ public final class MetadataBudget {
     }
 
     private static long estimate(ConfigChange change) {
+        if (change.resourceType() == ClusterImage.STORE_CLAIM_RESOURCE) {
+            return 0; // Claims are bounded, and uploads must work in a full cluster.
+        }
         long shape = change.resourceType() == ClusterImage.TOPIC_RESOURCE ? Footprint.ofShapes(1) : 0;
         return change.operations().stream()
                 .filter(operation -> operation.kind() != ConfigChange.Kind.DELETE)

@@ -102,6 +102,9 @@ public final class MetadataVersion {
     /** From this level on, offset checkpoints cover the offsets of groups with many topics. */
     public static final short OFFSET_OVERFLOW = 15;
 
+    /** From this level on, brokers claim the object store, so that a copy of the cluster cannot change it. */
+    public static final short STORE_CLAIMS = 15;
+
     /** From this level on, gateways advertise scans, because every broker to which they forward supports them. */
     public static final short GATEWAY_SCANS = 15;
 

@@ -60,6 +60,8 @@ public final class ClusterImage {
     public static final byte PREFIX_RULE_RESOURCE = 102;
     /** The Braid-specific resource type for the subscriptions of share groups. */
     public static final byte QUEUE_SUBSCRIPTION_RESOURCE = 110;
+    /** The brokers' claims on the object store. They change often, and configure nothing. */
+    public static final byte STORE_CLAIM_RESOURCE = 120;
 
     final TopicTable topics;
     final HashTrie<ConfigKey, ResourceConfig> configs;

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * @param shardsChanged the new and changed shards, in their new state
  * @param shardsRemoved whether any shard was removed
  * @param brokersChanged the ids of added, changed and removed brokers
- * @param configsChanged whether any non-topic config changed
+ * @param configsChanged whether any non-topic config changed, except for claims on the object store
  */
 public record ImageChanges(
         List<TopicImage> topicsCreated,
@@ -48,7 +48,9 @@ public record ImageChanges(
             }
         });
         boolean[] configs = new boolean[1];
-        after.configs.difference(before.configs, (was, is) -> configs[0] = true);
+        after.configs.difference(
+                before.configs,
+                (was, is) -> configs[0] |= (is == null ? was : is).type() != ClusterImage.STORE_CLAIM_RESOURCE);
         return new ImageChanges(
                 topicsIn(now, created),
                 topicsIn(old, deleted),

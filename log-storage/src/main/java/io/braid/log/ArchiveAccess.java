@@ -10,6 +10,7 @@ import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.ArchiveMarks;
+import io.braid.log.table.EpochTable;
 import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
 import java.util.List;
@@ -38,6 +39,11 @@ record ArchiveAccess(
     @Override
     public CompactionView view() {
         return log.views().compaction();
+    }
+
+    @Override
+    public EpochTable epochs() {
+        return log.tables().epochs.copy();
     }
 
     @Override

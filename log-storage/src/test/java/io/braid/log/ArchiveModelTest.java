@@ -2,12 +2,14 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.StoreOperation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -30,6 +32,7 @@ class ArchiveModelTest {
     private Random random;
     private ArchivedShard shard;
     private ArchivedRecords records;
+    private boolean damaged;
 
     static IntStream seeds() {
         int first = Integer.getInteger("archive.first", 0);
@@ -39,8 +42,19 @@ class ArchiveModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void everyReplicaReadsWhatWasWritten(int seed) throws IOException {
+        run(seed, false);
+    }
+
+    /** Each accident leaves another copy of its records, so a loss means that a replica has deleted the last one. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void accidentsInTheStoreLoseNothing(int seed) throws IOException {
+        run(seed, true);
+    }
+
+    private void run(int seed, boolean accidents) throws IOException {
         random = new Random(seed);
-        try (ArchivedShard opened = new ArchivedShard(root, 3, seed % 2 == 0)) {
+        try (ArchivedShard opened = new ArchivedShard(root, 3, seed % 2 == 0, accidents)) {
             shard = opened;
             records = new ArchivedRecords(shard);
             int enabledAt = random.nextInt(STEPS / 2);
@@ -49,8 +63,12 @@ class ArchiveModelTest {
                     shard.enable();
                 }
                 step(shard.replicas.get(random.nextInt(3)));
+                if (accidents && random.nextInt(15) == 0) {
+                    damageStore();
+                }
             }
             shard.store.applyLateRequests();
+            awaitRepairs();
             shard.settle();
             records.checkAll();
             shard.settle(ArchivedShard.ERASE_AFTER_MS);
@@ -65,6 +83,7 @@ class ArchiveModelTest {
                     .hasSize(status.objects());
             for (ArchivedShard.Replica replica : shard.replicas) {
                 assertThat(replica.status().failure()).isNull();
+                assertThat(replica.damage()).isEqualTo(new ArchiveDamage(0, 0, List.of()));
                 assertThat(replica.corruptFiles())
                         .noneMatch(file -> file.toString().endsWith(".blocks"));
                 assertThat(replica.status().archivedLsn()).isEqualTo(status.archivedLsn());
@@ -86,12 +105,40 @@ class ArchiveModelTest {
         } else if (choice < 194) {
             replica.kill();
         } else if (choice < 195 && replica != shard.leader) {
+            awaitRepairs();
             replica.replace();
         } else if (choice < 197) {
             replica.log().rollActive();
-        } else {
+        } else if (!damaged) {
             records.check(replica);
         }
+    }
+
+    private void damageStore() throws IOException {
+        List<String> keys =
+                new ArrayList<>(shard.replicas.get(random.nextInt(3)).objectsAboveFrontier());
+        keys.retainAll(shard.store.keys());
+        if (random.nextInt(4) == 0) {
+            shard.store.delete(shard.store.keys().stream()
+                    .filter(key -> key.endsWith(".catalog"))
+                    .toList());
+        } else if (!keys.isEmpty()) {
+            String key = keys.get(random.nextInt(keys.size()));
+            if (random.nextBoolean()) {
+                shard.store.delete(List.of(key));
+            } else {
+                shard.store.flip(key, (int) (random.nextDouble() * shard.store.get(key, Integer.MAX_VALUE).length));
+            }
+        }
+        damaged = true;
+    }
+
+    private void awaitRepairs() throws IOException {
+        for (int round = 0; damaged && round < 2; round++) {
+            shard.leader.log().archive().checkNow(true);
+            shard.settle();
+        }
+        damaged = false;
     }
 
     private void change(int choice) {

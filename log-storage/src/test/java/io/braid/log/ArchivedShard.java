@@ -2,8 +2,10 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
 import io.braid.log.archive.Leader;
+import io.braid.log.catalog.ArchiveState;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.compact.CompactionLimits;
 import io.braid.log.compact.CompactionPolicy;
@@ -15,6 +17,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.files.LogFiles;
 import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
 import io.braid.log.inspect.LogVisitor;
@@ -25,9 +28,11 @@ import io.braid.log.remote.RemoteStorage;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.store.InterceptingStore;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
+import io.braid.log.store.StoreOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -44,6 +49,8 @@ final class ArchivedShard implements AutoCloseable {
     static final long LOCAL = 8;
     static final long COMPACTED = 9;
     static final long ERASE_AFTER_MS = 200_000;
+    static final long CHECK_INTERVAL_MS = 10_000;
+    static final long CHECK_BYTES_PER_SECOND = 100_000;
 
     static final RetentionPolicy POLICY = new RetentionPolicy() {
         @Override
@@ -80,11 +87,18 @@ final class ArchivedShard implements AutoCloseable {
     long nowMs = 1_000_000;
 
     private final Path root;
+    private final boolean repairs;
     private long commitLsn;
     private long epochStartLsn;
     private int directories;
 
     ArchivedShard(Path root, int size, boolean compress) {
+        this(root, size, compress, false);
+    }
+
+    /** @param repairs whether the replicas check the store often, and know that it is theirs even if it is empty */
+    ArchivedShard(Path root, int size, boolean compress, boolean repairs) {
+        this.repairs = repairs;
         this.root = root;
         for (int i = 0; i < size; i++) {
             replicas.add(new Replica(i, compress));
@@ -167,6 +181,22 @@ final class ArchivedShard implements AutoCloseable {
         }
     }
 
+    private final class SharedStore extends InterceptingStore {
+        SharedStore() {
+            super(metered);
+        }
+
+        @Override
+        protected void intercept(StoreOperation operation, Request request) throws StoreException {
+            request.send();
+        }
+
+        @Override
+        public boolean allowsRefill() {
+            return repairs;
+        }
+    }
+
     final class Replica implements Leader {
         final RemoteStorage remote;
         LogFixture files;
@@ -177,8 +207,16 @@ final class ArchivedShard implements AutoCloseable {
         Replica(int id, boolean compress) {
             Path scratch = newDirectory();
             remote = new RemoteStorage(
-                    metered,
-                    new RemoteSettings(compress, id == 0 ? 400_000 : 60_000, 1000, 0, 5000, ERASE_AFTER_MS),
+                    new SharedStore(),
+                    new RemoteSettings(
+                            compress,
+                            id == 0 ? 400_000 : 60_000,
+                            1000,
+                            0,
+                            5000,
+                            ERASE_AFTER_MS,
+                            repairs ? CHECK_INTERVAL_MS : 86_400_000,
+                            CHECK_BYTES_PER_SECOND),
                     () -> scratch,
                     () -> "cluster",
                     () -> nowMs);
@@ -202,6 +240,19 @@ final class ArchivedShard implements AutoCloseable {
 
         ArchiveStatus status() {
             return log().archive().status();
+        }
+
+        ArchiveDamage damage() {
+            return log().archive().damage();
+        }
+
+        /** Returns the keys of the objects whose records the replica still has in its own segments. */
+        List<String> objectsAboveFrontier() throws IOException {
+            ArchiveState state = ArchiveState.read(new LogFiles(directory())).orElseThrow();
+            return state.catalog().entries().stream()
+                    .filter(entry -> !state.reads(entry))
+                    .map(entry -> remote.keys(0).segment(entry.name()))
+                    .toList();
         }
 
         /** Runs the started job or starts the next one, and returns false if there is none. */

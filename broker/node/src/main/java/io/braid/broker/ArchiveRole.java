@@ -1,26 +1,39 @@
 package io.braid.broker;
 
+import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.archive.store.ObjectStores;
+import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.store.MeteredStore;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Connects a broker's logs to the object store, if the node has one. It must be closed after the logs. Thread-safe. */
 final class ArchiveRole implements AutoCloseable {
     private static final String SCRATCH_DIRECTORY = "remote-cache";
     private static final int RESERVED_OBJECTS = 3;
+    private static final long CLAIM_TICK_MS = 250;
 
     private final Optional<MeteredStore> store;
+    private final Optional<FencedStore> fenced;
     private final RemoteStorage storage;
+    private final ScheduledExecutorService claims =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("braid-store-claims", true));
+    private volatile MetadataSource metadata;
     private volatile Path scratch;
     private volatile String clusterId = "";
 
@@ -29,19 +42,27 @@ final class ArchiveRole implements AutoCloseable {
         this.store = settings.url()
                 .filter(url -> config.node().isBroker())
                 .map(url -> new MeteredStore(ObjectStores.open(settings)));
+        LongSupplier monotonicMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        this.fenced = store.map(metered -> new FencedStore(
+                metered,
+                settings.url().orElseThrow().toString(),
+                config.node().nodeId(),
+                () -> metadata,
+                settings.deleteGraceMs(),
+                monotonicMs));
         this.storage = new RemoteStorage(
-                store.orElse(null),
-                logSettings(settings),
+                fenced.orElse(null),
+                logSettings(settings, config.values()),
                 () -> scratch,
                 () -> clusterId,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                monotonicMs);
     }
 
     /**
      * A rewritten object stays in the store until its restore points have expired and two sweeps have passed. A quarter of
      * the remaining time before the erase deadline is left for finding and rewriting the objects.
      */
-    private static RemoteSettings logSettings(RemoteStorageSettings settings) {
+    private static RemoteSettings logSettings(RemoteStorageSettings settings, ConfigValues values) {
         long roomMs =
                 Math.max(0, settings.eraseDeadlineMs() - settings.backupRetentionMs() - 2 * settings.deleteGraceMs());
         return new RemoteSettings(
@@ -50,11 +71,30 @@ final class ArchiveRole implements AutoCloseable {
                 settings.uploadIntervalMs(),
                 settings.cacheBytes(),
                 settings.deleteGraceMs(),
-                roomMs - roomMs / 4);
+                roomMs - roomMs / 4,
+                values.get(RemoteStorageKeys.CHECK_INTERVAL_MS),
+                values.get(RemoteStorageKeys.CHECK_BYTES_PER_SECOND));
     }
 
+    /** Returns the store for its metrics. All requests must use {@link #fenced}. */
     Optional<MeteredStore> store() {
         return store;
+    }
+
+    Optional<FencedStore> fenced() {
+        return fenced;
+    }
+
+    /** Must be called before any shard or backup uses the store. */
+    void connect(MetadataSource source) {
+        metadata = source;
+    }
+
+    /** Starts renewing the broker's claim on the store. */
+    void startClaims() {
+        fenced.ifPresent(one -> {
+            var unused = claims.scheduleWithFixedDelay(one::maintain, 0, CLAIM_TICK_MS, TimeUnit.MILLISECONDS);
+        });
     }
 
     RemoteStorage storage() {
@@ -88,10 +128,20 @@ final class ArchiveRole implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        stopClaims();
         try {
             storage.close();
         } finally {
             store.ifPresent(MeteredStore::close);
+        }
+    }
+
+    private void stopClaims() {
+        claims.shutdown();
+        try {
+            claims.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

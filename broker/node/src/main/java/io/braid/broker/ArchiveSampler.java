@@ -9,6 +9,9 @@ import io.braid.broker.archive.status.LocalStorage;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.ArchiveMetrics;
 import io.braid.broker.operator.ShardStorage;
+import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StoreChecks;
+import io.braid.broker.peer.StorageReport;
 import io.braid.image.RetentionPause;
 import io.braid.log.remote.BlockCache;
 import io.braid.log.store.MeteredStore;
@@ -39,13 +42,23 @@ final class ArchiveSampler {
         }
         metrics.watchCache(cache::sizeBytes, cache::hits, cache::misses);
         metrics.intervals(local.settings().uploadIntervalMs(), local.settings().backupIntervalMs());
-        publish(List.of());
+        publish(new StorageReport());
         scheduler.every(INTERVAL_MS, () -> {
-            var unused = local.report(false).thenAccept(report -> publish(report.replicas()));
+            var unused = local.report(StorageAction.NONE).thenAccept(this::publish);
         });
     }
 
-    private void publish(List<ShardStorage> replicas) {
+    private void publish(StorageReport report) {
+        StoreChecks checks = report.checks();
+        metrics.checked(
+                checks.shards().stream()
+                        .mapToLong(StoreChecks.Shard::damagedObjects)
+                        .sum(),
+                checks.shards().stream()
+                        .mapToLong(StoreChecks.Shard::strandedObjects)
+                        .sum(),
+                !checks.conflict().isEmpty());
+        List<ShardStorage> replicas = report.replicas();
         List<ShardStorage> led =
                 replicas.stream().filter(one -> local.leads(one.shard())).toList();
         BackupStatus backup = local.backups().get();

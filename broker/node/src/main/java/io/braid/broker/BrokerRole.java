@@ -106,6 +106,7 @@ final class BrokerRole implements AutoCloseable {
     private final EmptyTopics emptyTopics;
     private final ShardRecovery shardRecovery;
     private final NodeHandlers handlers;
+    private final ArchiveRole archive;
     private final List<ReservedPort> ports;
     private final EventLoopGroup group;
     private final NodeMetrics metrics;
@@ -200,6 +201,8 @@ final class BrokerRole implements AutoCloseable {
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);
         handlers.storage().addTo(peerHandlers);
+        this.archive = archive;
+        archive.connect(metadata);
         handlers.transactions().addTo(peerHandlers);
         handlers.queues().addTo(peerHandlers);
         this.replication = new ReplicationRole(
@@ -412,6 +415,7 @@ final class BrokerRole implements AutoCloseable {
         cleaner.start();
         shardRecovery.schedule(timers);
         handlers.stored().schedule(timers);
+        archive.startClaims();
         handlers.backups().schedule(timers);
         new ExpiredTokens(config.node().nodeId(), metadata).schedule(timers, config.values());
         if (config.topics().deleteEnabled()) {

@@ -369,7 +369,7 @@ final class NodeHandlers implements AutoCloseable {
         backups = new Backups(new Backups.Node(
                 config.node().nodeId(),
                 config.remoteStorage(),
-                archive.store().map(store -> store),
+                archive.fenced().map(store -> store),
                 metadata,
                 authorizer,
                 shards,
@@ -381,7 +381,8 @@ final class NodeHandlers implements AutoCloseable {
                 archive.storage().settings().eraseAfterMs(),
                 metadata,
                 shards,
-                backups::status);
+                backups::status,
+                archive.fenced());
         storage = new StorageHandler(local, authorizer, peers, background);
         storage.addTo(builder);
         watch = new WatchHandler(metadata, authorizer, background, GatewayView.of(config));

@@ -1,30 +1,54 @@
 package io.braid.cli.storage;
 
+import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
+import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid storage} command group. */
 @Command(
         name = "storage",
-        description = "Show the state of the object store, and upload pending records.",
+        description = "Show, check and repair the object store, and upload pending records.",
         synopsisSubcommandLabel = "COMMAND",
         sortOptions = false)
 public final class StorageCommand {
+    private static final long POLL_MS = 100;
+
     private StorageCommand() {}
 
     public static CommandLine line(Console console) {
         return new CommandLine(new StorageCommand())
                 .addSubcommand(new StorageStatusCommand(console))
-                .addSubcommand(new StorageUploadCommand(console));
+                .addSubcommand(new StorageUploadCommand(console))
+                .addSubcommand(new StorageAdoptCommand(console))
+                .addSubcommand(new StorageDiscardCommand(console));
     }
 
     static StorageStatus request(OperatorClient client, short api) throws IOException, InterruptedException {
         return client.send(new StorageRequest(api), StorageResponse.class).status();
+    }
+
+    /** Starts an action, and waits for a limited time until its checks and repairs have ended. */
+    static StorageResponse perform(OperatorClient client, StorageAction action, long waitSeconds)
+            throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        StorageResponse response = client.send(new StorageRequest(action), StorageResponse.class);
+        if (response.checks().isEmpty() && action != StorageAction.LIST) {
+            throw new IOException("the broker's release does not support this command; upgrade all brokers");
+        }
+        for (int polls = 1;
+                response.checks().filter(StoreChecks::running).isPresent() && System.nanoTime() - deadlineNs < 0;
+                polls++) {
+            Thread.sleep(Math.min(polls, 10) * POLL_MS);
+            response = client.send(new StorageRequest(StorageAction.NONE), StorageResponse.class);
+        }
+        return response;
     }
 }

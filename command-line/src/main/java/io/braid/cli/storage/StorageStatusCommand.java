@@ -1,13 +1,17 @@
 package io.braid.cli.storage;
 
-import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStorage;
+import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
+import io.braid.broker.operator.StoreChecks;
+import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.cli.units.Units;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.time.Instant;
@@ -21,20 +25,45 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Show the archive's size, the upload lag, and by when deleted records are erased.",
-            "Exits with 1 if a problem delays uploads or erasure."
+            "First checks that the store has every object, and waits for repairs.",
+            "Exits with 1 if anything is missing, or if a problem delays uploads or erasure."
         },
         sortOptions = false)
 final class StorageStatusCommand extends OperatorCommand {
     @Option(names = "--shards", description = "Also print a line for each shard.")
     private boolean shards;
 
+    @Option(names = "--unreadable", description = "Also print a line for each range of unreadable offsets.")
+    private boolean unreadable;
+
+    @Option(names = "--verify", description = "Also download every object and verify its checksums.")
+    private boolean verify;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            converter = Units.Seconds.class,
+            defaultValue = "60",
+            description = "How long to wait for checks and repairs. Default: 60.")
+    private int waitSeconds;
+
     StorageStatusCommand(Console console) {
         super(console);
     }
 
     @Override
+    protected void check() {
+        if (waitSeconds < 0) {
+            throw CliException.usage("--wait must be at least 0");
+        }
+    }
+
+    @Override
     protected int run(OperatorClient client) throws IOException, InterruptedException {
-        StorageStatus status = StorageCommand.request(client, OperatorApis.DESCRIBE_STORAGE);
+        StorageResponse response =
+                StorageCommand.perform(client, verify ? StorageAction.VERIFY : StorageAction.LIST, waitSeconds);
+        StorageStatus status = response.status();
+        StoreChecks checks = response.checks().orElse(StoreChecks.NONE);
         if (status.url().isEmpty()) {
             text(
                     json()
@@ -50,7 +79,23 @@ final class StorageStatusCommand extends OperatorCommand {
         if (shards) {
             status.shards().forEach(this::printShard);
         }
-        return status.problems().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+        if (unreadable) {
+            checks.unreadable()
+                    .forEach(range -> print(Fields.of(
+                            "topic",
+                            range.topic(),
+                            "partition",
+                            range.partition(),
+                            "firstOffset",
+                            range.firstOffset(),
+                            "lastOffset",
+                            range.lastOffset())));
+        }
+        if (checks.running()) {
+            problem("the checks and repairs did not finish within " + waitSeconds
+                    + " s, and continue in the background; run braid storage status again");
+        }
+        return status.problems().isEmpty() && !checks.running() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private void printShard(ShardStorage shard) {

@@ -6,6 +6,7 @@ import io.braid.log.merge.Compactor;
 import io.braid.log.merge.Merger;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.ArchiveMarks;
+import io.braid.log.table.EpochTable;
 import java.io.IOException;
 import java.util.List;
 
@@ -19,6 +20,9 @@ public interface ArchivableLog {
     CompactionView view();
 
     long nextLsn();
+
+    /** Returns a copy of the leader epochs. */
+    EpochTable epochs();
 
     /** Returns the LSN below which entries are known to be committed. */
     long committedLsn();

@@ -43,6 +43,11 @@ abstract class ArchiveJob {
         return failure;
     }
 
+    final void endBackoff() {
+        backoffMs = 0;
+        retryMs = 0;
+    }
+
     final void onSucceeded() {
         backoffMs = 0;
         failure = null;

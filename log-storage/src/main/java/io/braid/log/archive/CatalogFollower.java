@@ -2,14 +2,17 @@ package io.braid.log.archive;
 
 import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSlice;
+import io.braid.log.store.StoreException;
 import io.braid.log.table.ArchiveMarks;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
@@ -27,10 +30,34 @@ final class CatalogFollower extends ArchiveJob {
     /** The frontier that {@link #known} requires, because one of its segments spans the current one. */
     private long neededLsn;
 
+    /** The last catalog that a missing or corrupt object kept this replica from applying, or null. */
+    private volatile Blockage blockage;
+
+    private record Blockage(ObjectName catalog, long sinceMs) {}
+
     CatalogFollower(ReplicaArchive replica, LocalCopies copies) {
         this.replica = replica;
         this.copies = copies;
         this.known = replica.catalog();
+    }
+
+    Catalog known() {
+        return known;
+    }
+
+    /** Returns whether the applied catalog is about to be replaced. */
+    boolean isCatchingUp() {
+        return !replica.isCurrent() && failure() == null && neededLsn == 0;
+    }
+
+    /** Returns the time for which damage in the store has kept the last catalog from being applied, or -1. */
+    long blockedForMs(long nowMs) {
+        Blockage last = blockage;
+        return last != null
+                        && !replica.isCurrent()
+                        && replica.log.marks().catalog().orElseThrow().name().equals(last.catalog())
+                ? nowMs - last.sinceMs()
+                : -1;
     }
 
     void onKnown(Catalog catalog) {
@@ -57,6 +84,21 @@ final class CatalogFollower extends ArchiveJob {
     @Override
     Task start(long nowMs) {
         ArchiveMarks.CatalogMark mark = replica.log.marks().catalog().orElseThrow();
+        Blockage onDamage = new Blockage(mark.name(), nowMs - Math.max(0, blockedForMs(nowMs)));
+        Task task = follow(mark, nowMs);
+        return () -> {
+            try {
+                Runnable step = task.run();
+                blockage = null;
+                return step;
+            } catch (StoreException e) {
+                blockage = e.concernsOneObject() ? onDamage : null;
+                throw e;
+            }
+        };
+    }
+
+    private Task follow(ArchiveMarks.CatalogMark mark, long nowMs) {
         if (!mark.name().equals(known.name())) {
             return () -> {
                 Catalog loaded = Catalog.load(
@@ -68,6 +110,15 @@ final class CatalogFollower extends ArchiveJob {
             return () -> {
                 throw new IOException(
                         "the leader has started a new archive, but this log needs the old one; replace this replica");
+            };
+        }
+        if (known.endLsn() < replica.open().state().frontierLsn()
+                || (known.firstEpoch() == replica.catalog().firstEpoch()
+                        && known.nextCompacted() < replica.catalog().nextCompacted())) {
+            return () -> {
+                throw new StoreException(
+                        StoreException.Kind.MISSING,
+                        "the leader has returned to an earlier catalog; if it does not catch up, replace this replica");
             };
         }
         replica.log.requestCheckpoint(known.endLsn());
@@ -90,6 +141,11 @@ final class CatalogFollower extends ArchiveJob {
         try (TableReader partitions = view.tables().reader()) {
             next = before.open(state, replica.context.objects());
             copies.prepare(before, next, partitions, nowMs);
+            for (CatalogEntry entry : next.catalog().inLogOrder()) {
+                if (!before.has(entry)) {
+                    next.controls(entry, replica.context.objects()).download();
+                }
+            }
             return replica.save(next, changes(before, next, view, partitions));
         } catch (IOException | RuntimeException e) {
             next.closeExcept(before);

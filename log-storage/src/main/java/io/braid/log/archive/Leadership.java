@@ -9,8 +9,10 @@ record Leadership(
         CompactedUploads compacted,
         Uploads uploads,
         Rewrites rewrites,
-        Sweeps sweeps) {
-    static Leadership start(ReplicaArchive replica, Leader leader) {
+        Sweeps sweeps,
+        Scrubs scrubs,
+        Rollbacks rollbacks) {
+    static Leadership start(ReplicaArchive replica, CatalogFollower follower, Leader leader) {
         Publisher publisher = new Publisher(replica, leader.epoch());
         ArchiveRun run = new ArchiveRun(publisher);
         CompactedUploads compacted = new CompactedUploads(publisher, run);
@@ -20,7 +22,9 @@ record Leadership(
                 compacted,
                 new Uploads(publisher, compacted),
                 new Rewrites(publisher, run, compacted),
-                new Sweeps(publisher, leader));
+                new Sweeps(publisher, leader),
+                new Scrubs(replica),
+                new Rollbacks(publisher, follower));
     }
 
     int epoch() {
@@ -28,6 +32,6 @@ record Leadership(
     }
 
     List<ArchiveJob> jobs() {
-        return List.of(publisher, compacted, uploads, rewrites, sweeps);
+        return List.of(publisher, compacted, uploads, rewrites, sweeps, scrubs, rollbacks);
     }
 }

@@ -6,6 +6,7 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.RemoteObject;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
@@ -19,7 +20,8 @@ import java.util.Set;
 
 /**
  * Applies local retention on a replica. It advances the frontier past the objects that need not stay on the disk
- * entirely, and keeps the wanted blocks of all objects below the frontier. It also replaces corrupt index files.
+ * entirely, and keeps the wanted blocks of all objects below the frontier. It deletes a local copy only after it has verified
+ * the stored one, and also replaces corrupt index files.
  */
 final class LocalCopies extends ArchiveJob {
     /** The pause after reading directories, as a multiple of the time that it took. */
@@ -35,7 +37,7 @@ final class LocalCopies extends ArchiveJob {
 
     // The work of the running task.
     private long scanMs;
-    private long writtenBytes;
+    private long transferredBytes;
 
     LocalCopies(ReplicaArchive replica) {
         this.replica = replica;
@@ -67,7 +69,7 @@ final class LocalCopies extends ArchiveJob {
                     return replica.save(next, List.of());
                 }
                 keepAll(archive, partitions, timeMs);
-                return () -> due = hasWrittenEnough();
+                return () -> due = hasTransferredEnough();
             } finally {
                 notBeforeMs = Math.max(notBeforeMs, nowMs + PAUSE_RATIO * scanMs);
             }
@@ -79,7 +81,7 @@ final class LocalCopies extends ArchiveJob {
         StoreException damage = null;
         for (CatalogEntry entry : archive.catalog().entries()) {
             try {
-                if (archive.state().reads(entry) && !hasWrittenEnough()) {
+                if (archive.state().reads(entry) && !hasTransferredEnough()) {
                     keep(archive, entry, partitions, nowMs);
                 }
             } catch (StoreException e) {
@@ -125,7 +127,7 @@ final class LocalCopies extends ArchiveJob {
         checkedLsn = grown ? nextLsn : checkedLsn;
         wanted.values().removeIf(blocks -> blocks.isOutdated(timeMs, grown));
         scanMs = 0;
-        writtenBytes = 0;
+        transferredBytes = 0;
         return timeMs;
     }
 
@@ -134,7 +136,7 @@ final class LocalCopies extends ArchiveJob {
             OpenArchive archive, List<Segment> own, long limitLsn, TableReader partitions, long nowMs)
             throws IOException {
         ArchiveState state = archive.state();
-        long reachable = state.boundaryUpTo(limitLsn, own);
+        long reachable = archive.intactBoundaryUpTo(limitLsn, own);
         List<CatalogEntry> candidates = archive.catalog().inLogOrder().stream()
                 .filter(entry -> !state.reads(entry) && entry.info().endLsn() <= reachable)
                 .toList();
@@ -145,13 +147,25 @@ final class LocalCopies extends ArchiveJob {
         long frontier = state.frontierLsn();
         for (int i = 0; i < candidates.size(); i++) {
             CatalogEntry entry = candidates.get(i);
-            if (entry.info().endLsn() > frontier && (i > last || hasWrittenEnough())) {
+            if (entry.info().endLsn() > frontier && (i > last || hasTransferredEnough())) {
                 break;
             }
             keep(archive, entry, partitions, nowMs);
+            requireStored(
+                    archive.object(entry),
+                    archive.object(entry).health().dataBlocks(),
+                    archive.object(entry).keptBlocks());
             frontier = Math.max(frontier, state.boundaryFrom(entry.info().endLsn(), own));
         }
         return frontier == state.frontierLsn() ? archive : archive.advancedTo(frontier, own);
+    }
+
+    /** Verifies the stored copies of the blocks that are about to leave the disk. */
+    private void requireStored(RemoteObject object, BitSet present, BitSet staying) throws IOException {
+        present.andNot(staying);
+        object.health().requireStored(present);
+        transferredBytes +=
+                Math.min(object.stored().dataBytes(), (long) present.cardinality() * ObjectFormat.BLOCK_BYTES);
     }
 
     private boolean shouldReplace(OpenArchive archive, CatalogEntry entry, TableReader partitions, long nowMs)
@@ -166,20 +180,28 @@ final class LocalCopies extends ArchiveJob {
     }
 
     /** Ends a task early, so that other jobs get their turn and the replaced segments are deleted. */
-    private boolean hasWrittenEnough() {
-        return writtenBytes >= replica.remote().settings().objectBytes();
+    private boolean hasTransferredEnough() {
+        return transferredBytes >= replica.remote().settings().objectBytes();
     }
 
     /** Downloads the wanted blocks of the objects that readers are about to use. Called by another job's task. */
     void prepare(OpenArchive before, OpenArchive next, TableReader partitions, long nowMs) throws IOException {
-        if (newest == null) {
-            return;
-        }
-        long timeMs = refresh(nowMs, checkedLsn);
+        boolean hasPolicy = newest != null;
+        long timeMs = hasPolicy ? refresh(nowMs, checkedLsn) : nowMs;
+        boolean deletesCopies = next.state().frontierLsn() > before.state().frontierLsn()
+                || before.catalog().entries().stream()
+                        .anyMatch(old -> !next.has(old)
+                                && !before.object(old).keptBlocks().isEmpty());
         for (CatalogEntry entry : next.catalog().entries()) {
             if (next.state().reads(entry)
                     && !(before.has(entry) && before.state().reads(entry))) {
-                keep(next, entry, partitions, timeMs);
+                RemoteObject object = next.object(entry);
+                if (hasPolicy) {
+                    keep(next, entry, partitions, timeMs);
+                }
+                if (deletesCopies || entry.isCompacted()) {
+                    requireStored(object, object.health().dataBlocks(), object.keptBlocks());
+                }
             }
         }
     }
@@ -187,7 +209,8 @@ final class LocalCopies extends ArchiveJob {
     private void keep(OpenArchive archive, CatalogEntry entry, TableReader partitions, long nowMs) throws IOException {
         WantedBlocks blocks = wanted(archive, entry, partitions, nowMs);
         BitSet present = archive.object(entry).keptBlocks();
-        if (blocks.blocks().stream().allMatch(present::get)
+        if (!archive.object(entry).needsNewCopy()
+                && blocks.blocks().stream().allMatch(present::get)
                 && !blocks.isWorthReducing(present.cardinality(), soonMs(nowMs))) {
             return;
         }
@@ -195,8 +218,9 @@ final class LocalCopies extends ArchiveJob {
                 Math.min(entry.object().dataBytes(), (long) blocks.blocks().cardinality() * ObjectFormat.BLOCK_BYTES);
         // Without space, readers use the store until a later check finds some. Appends need the space more.
         if (bytes == 0 || replica.context.directory().hasSpace(2 * bytes)) {
+            requireStored(archive.object(entry), present, blocks.blocks());
             archive.object(entry).keep(blocks.blocks());
-            writtenBytes += bytes;
+            transferredBytes += bytes;
         }
     }
 

@@ -36,6 +36,7 @@ public final class LogArchive {
     private final RemoteStorage remote;
     private final LocalCopies copies;
     private final CatalogFollower follower;
+    private final Checks checks;
     /** The least recently started job comes first. */
     private final List<ArchiveJob> jobs;
 
@@ -52,7 +53,9 @@ public final class LogArchive {
         this.remote = replica.remote();
         this.copies = new LocalCopies(replica);
         this.follower = new CatalogFollower(replica, copies);
-        this.jobs = new ArrayList<>(List.of(replica, follower, copies));
+        Repairs repairs = new Repairs(replica, follower, this::leadership);
+        this.checks = new Checks(replica, follower, repairs, this::leadership);
+        this.jobs = new ArrayList<>(List.of(replica, follower, copies, checks, repairs));
         log.requestCheckpoint(recovered.catalog().endLsn());
     }
 
@@ -89,14 +92,20 @@ public final class LogArchive {
         return remote.jobs();
     }
 
+    private Optional<Leadership> leadership() {
+        return Optional.ofNullable(leadership);
+    }
+
     private void updateRole(Leader leader) {
         if (leadership != null && leadership.epoch() != leader.epoch()) {
             leadership.publisher().end();
             jobs.removeAll(leadership.jobs());
             leadership = null;
+            checks.request();
         }
         if (leadership == null && leader.epoch() >= 0) {
-            leadership = Leadership.start(replica, leader);
+            leadership = Leadership.start(replica, follower, leader);
+            checks.request();
             jobs.addAll(leadership.jobs());
         }
     }
@@ -198,6 +207,36 @@ public final class LogArchive {
         }
     }
 
+    /** Starts a check of the store and any repairs. With {@code contents}, a leader also downloads and verifies all objects. */
+    public void checkNow(boolean contents) {
+        if (contents && leadership != null) {
+            replica.catalog()
+                    .entries()
+                    .forEach(entry -> replica.context.objects().suspects().add(entry.name()));
+        }
+        checks.request();
+    }
+
+    /** Repeats failed jobs without waiting for their backoff. */
+    public void retryNow() {
+        jobs.forEach(ArchiveJob::endBackoff);
+    }
+
+    /** Returns whether a requested check or a repair is in progress. */
+    public boolean isChecking() {
+        return checks.isPending()
+                || (leadership != null && leadership.publisher().isCreating());
+    }
+
+    public ArchiveDamage damage() {
+        return checks.damage();
+    }
+
+    /** Lets a leader delete the stranded objects that {@link #damage} reports. */
+    public void discardStranded() {
+        checks.discardStranded();
+    }
+
     /** Returns whether the replica has applied the last catalog that its log names. */
     public boolean isCurrent() {
         return replica.isCurrent();
@@ -221,7 +260,7 @@ public final class LogArchive {
     /** Returns the archive for a copy of the log, in which it replaces as many segments as possible. */
     public OpenArchive forCopy() {
         OpenArchive open = replica.open();
-        return open.advancedTo(open.state().boundaryUpTo(log.replaceableLsn(), log.segments()), log.segments());
+        return open.advancedTo(open.intactBoundaryUpTo(log.replaceableLsn(), log.segments()), log.segments());
     }
 
     /** Returns the size of the objects' local indexes and kept blocks. */

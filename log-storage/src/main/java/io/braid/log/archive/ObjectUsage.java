@@ -37,8 +37,7 @@ public record ObjectUsage(long liveBytes, long deadBytes) {
         return new ObjectUsage(bytes - deadBytes, deadBytes);
     }
 
-    private static long supersededBelow(Segment segment, PartitionKey key, CompactedCursor compacted)
-            throws IOException {
+    static long supersededBelow(Segment segment, PartitionKey key, CompactedCursor compacted) throws IOException {
         if (!segment.isCompacted()) {
             return compacted.endOffset(key.idMsb(), key.idLsb(), key.partition());
         }

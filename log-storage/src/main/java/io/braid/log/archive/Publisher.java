@@ -30,6 +30,10 @@ final class Publisher extends ArchiveJob {
 
     private Catalog proposed;
     private boolean verified;
+
+    /** Whether neither the log nor the store had any records, so that the shard needs no archive yet. */
+    private boolean unused;
+
     private volatile boolean ended;
 
     Publisher(ReplicaArchive replica, int epoch) {
@@ -39,7 +43,12 @@ final class Publisher extends ArchiveJob {
 
     /** Returns whether a job may derive the next catalog from the applied one. */
     boolean canPublish() {
-        return verified && proposed == null && replica.isCurrent();
+        return isIdle() && replica.isCurrent();
+    }
+
+    /** Returns whether the store responds, and no catalog waits to be appended. */
+    boolean isIdle() {
+        return verified && proposed == null;
     }
 
     /** Saves the next catalog, and returns the step that proposes it. Called by a task. */
@@ -67,6 +76,15 @@ final class Publisher extends ArchiveJob {
         proposed = replica.catalog();
     }
 
+    private boolean isUnused() {
+        return unused && replica.log.nextLsn() == 0;
+    }
+
+    /** Returns whether the log may be about to get its first catalog. */
+    boolean isCreating() {
+        return replica.log.marks().catalog().isEmpty() && !isUnused() && failure() == null;
+    }
+
     void onStoreFailed() {
         verified = false;
     }
@@ -87,32 +105,48 @@ final class Publisher extends ArchiveJob {
 
     @Override
     boolean isDue(long nowMs) {
-        return !verified && proposed == null && replica.log.nextLsn() > 0;
+        return !verified && proposed == null && !isUnused();
     }
 
     @Override
     Task start(long nowMs) {
+        if (replica.log.nextLsn() == 0) {
+            // After the loss of a disk, a new archive lets the leader report the old objects.
+            return () -> new ShardListing(replica.remote().store(), replica.keys()).segments.isEmpty()
+                    ? () -> unused = true
+                    : createArchive();
+        }
         Optional<ArchiveMarks.CatalogMark> last = replica.log.marks().catalog();
         return () -> last.isEmpty() ? createArchive() : verify(last.get());
     }
 
-    private Runnable createArchive() throws IOException {
+    Runnable createArchive() throws IOException {
         return publish(Catalog.empty(replica.remote().newName(writer.leaderEpoch())));
     }
 
     private Runnable verify(ArchiveMarks.CatalogMark last) throws IOException {
+        replica.remote().store().requireOwnership();
         String key = writer.objects().keys().catalog(last.name());
         if (!list(key).isEmpty()) {
             return () -> verified = true;
         }
         Set<String> stored = list(writer.objects().keys().prefix());
-        if (!hasLaterCatalog(last, stored)) {
-            throw new StoreException(
-                    StoreException.Kind.MISCONFIGURED,
-                    "the store lacks this shard's catalog " + key
-                            + "; remote.storage.url must name the same store on all nodes, and must not change");
+        boolean refills = replica.remote().store().allowsRefill();
+        if (refills && replica.catalog().name().equals(last.name())) {
+            replica.catalog().save(replica.remote().store(), replica.keys());
+        } else if (!(refills && replica.needsObjects()) && hasLaterCatalog(last, stored)) {
+            return replaceDeleted(last.name(), stored);
+        } else if (!refills) {
+            throw otherStore(key);
         }
-        return replaceDeleted(last.name(), stored);
+        return () -> verified = true;
+    }
+
+    static StoreException otherStore(String catalogKey) {
+        return new StoreException(
+                StoreException.Kind.MISCONFIGURED,
+                "the store lacks this shard's catalog " + catalogKey
+                        + "; remote.storage.url must name the same store on all nodes, and must not change");
     }
 
     private Set<String> list(String prefix) throws StoreException {
@@ -129,7 +163,9 @@ final class Publisher extends ArchiveJob {
                     .filter(one -> one.epoch() >= last.name().epoch()
                             && keys.catalog(one).equals(key));
             if (name.isPresent()
-                    && Catalog.load(replica.remote().store(), keys, name.get()).endLsn() > last.lsn()) {
+                    && replica.load(name.get())
+                            .filter(one -> one.endLsn() > last.lsn())
+                            .isPresent()) {
                 return true;
             }
         }

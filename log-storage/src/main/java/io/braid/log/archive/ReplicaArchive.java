@@ -6,11 +6,15 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.merge.Compactor;
 import io.braid.log.merge.Merger;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteStorage;
+import io.braid.log.remote.ShardKeys;
 import io.braid.log.segment.Segment;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The archive as a replica has applied it, from one recovery of the log to the next. As a job, it deletes the files that
@@ -43,6 +47,15 @@ final class ReplicaArchive extends ArchiveJob {
 
     RemoteStorage remote() {
         return context.objects().remote();
+    }
+
+    ShardKeys keys() {
+        return context.objects().keys();
+    }
+
+    /** Downloads a catalog, unless it is missing or corrupt. Called by a task. */
+    Optional<Catalog> load(ObjectName name) throws StoreException {
+        return Catalog.loadIfIntact(remote().store(), keys(), name);
     }
 
     /** Returns whether the log names no newer catalog, committed or not. */

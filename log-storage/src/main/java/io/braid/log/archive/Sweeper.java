@@ -43,6 +43,12 @@ public final class Sweeper {
         SWEEP
     }
 
+    /** Decides which garbage may be the last copy of some records. */
+    interface Guard {
+        /** Returns the objects that must stay. */
+        Set<ObjectName> spared(ShardListing listing, Set<ObjectName> garbage) throws StoreException;
+    }
+
     private final ShardKeys keys;
     private final int epoch;
     private final long graceMs;
@@ -94,6 +100,11 @@ public final class Sweeper {
         return last.lsn() > confirmAfterLsn ? Step.SWEEP : Step.CONFIRM;
     }
 
+    /** Makes the next sweep due although the catalog has not changed. */
+    void onDiscarded() {
+        sweptCatalog = null;
+    }
+
     private boolean isDue(ObjectName catalog) {
         long idleMs = monotonicMs.getAsLong() - sweptMs;
         return condemned.isEmpty() ? !catalog.equals(sweptCatalog) || idleMs >= IDLE_INTERVAL_MS : idleMs >= graceMs;
@@ -106,16 +117,20 @@ public final class Sweeper {
      *     to publish
      */
     public void sweep(ObjectStore store, Catalog catalog) throws StoreException {
+        sweep(store, catalog, (listing, garbage) -> Set.of());
+    }
+
+    void sweep(ObjectStore store, Catalog catalog, Guard guard) throws StoreException {
         long startMs = monotonicMs.getAsLong();
         Set<ObjectName> needed = catalog.names();
         Map<String, ObjectName> stored = new TreeMap<>();
-        Set<ObjectName> pins = new HashSet<>();
-        store.list(keys.prefix(), object -> {
-            keys.pinnedBy(object.key()).ifPresent(pins::add);
-            keys.objectOf(object.key())
-                    .filter(name -> name.epoch() >= catalog.firstEpoch() && name.epoch() <= epoch)
-                    .ifPresent(name -> stored.put(object.key(), name));
-        });
+        ShardListing listing = new ShardListing(store, keys);
+        listing.segments.keySet().forEach(name -> stored.put(keys.segment(name), name));
+        listing.catalogs.forEach(name -> stored.put(keys.catalog(name), name));
+        stored.values()
+                .removeIf(name ->
+                        name.epoch() > epoch || (name.epoch() < catalog.firstEpoch() && !listing.isDiscarded(name)));
+        Set<ObjectName> pins = new HashSet<>(listing.pinnedCatalogs);
         pinned.keySet().retainAll(pins);
         pins.remove(catalog.name());
         List<String> garbage = new ArrayList<>();
@@ -126,6 +141,9 @@ public final class Sweeper {
                 garbage.add(key);
             }
         }
+        Set<ObjectName> spared =
+                guard.spared(listing, garbage.stream().map(stored::get).collect(Collectors.toSet()));
+        garbage.removeIf(key -> spared.contains(stored.get(key)));
         if (!garbage.isEmpty()) {
             store.delete(garbage);
             garbage.forEach(stored::remove);

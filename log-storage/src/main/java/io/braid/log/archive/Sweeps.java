@@ -13,6 +13,7 @@ final class Sweeps extends ArchiveJob {
     private final Publisher publisher;
     private final Leader leader;
     private final Sweeper sweeper;
+    final LastCopies lastCopies;
     /** The segments that have been published since the last sweep. */
     private final Set<ObjectName> unlisted = new HashSet<>();
 
@@ -20,6 +21,7 @@ final class Sweeps extends ArchiveJob {
         RemoteStorage remote = publisher.replica.remote();
         this.publisher = publisher;
         this.leader = leader;
+        this.lastCopies = new LastCopies(publisher.replica, leader.epoch());
         this.sweeper = new Sweeper(
                 publisher.writer.objects().keys(),
                 leader.epoch(),
@@ -33,6 +35,10 @@ final class Sweeps extends ArchiveJob {
                 .map(CatalogEntry::name)
                 .filter(name -> !sweeper.storedSegments().contains(name))
                 .forEach(unlisted::add);
+    }
+
+    void onDiscarded() {
+        sweeper.onDiscarded();
     }
 
     int garbageObjects() {
@@ -62,7 +68,7 @@ final class Sweeps extends ArchiveJob {
             return () -> publisher::repeat;
         }
         return () -> {
-            sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog());
+            sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog(), lastCopies);
             return unlisted::clear;
         };
     }

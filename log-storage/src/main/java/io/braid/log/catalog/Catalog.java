@@ -115,6 +115,21 @@ public record Catalog(
                         "object " + keys.catalog(name) + " is damaged or has an unknown version"));
     }
 
+    /** Like {@link #load}, but returns empty if the object is missing, or corrupt in two downloads. */
+    public static Optional<Catalog> loadIfIntact(ObjectStore store, ShardKeys keys, ObjectName name)
+            throws StoreException {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                return Optional.of(load(store, keys, name));
+            } catch (StoreException e) {
+                if (!e.concernsOneObject()) {
+                    throw e;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
     public void save(ObjectStore store, ShardKeys keys) throws StoreException {
         store.put(keys.catalog(name), ObjectStore.Content.of(bytes()));
     }

@@ -29,6 +29,11 @@ public record CatalogEntry(StoredObject object, SegmentInfo info, int run, long 
         return run != 0;
     }
 
+    /** Returns whether the LSN ranges of two entries intersect. */
+    public boolean overlaps(CatalogEntry other) {
+        return info.firstLsn() < other.info.endLsn() && other.info.firstLsn() < info.endLsn();
+    }
+
     public CatalogEntry deadSince(long timeMs) {
         return new CatalogEntry(object, info, run, timeMs, replaceByMs);
     }

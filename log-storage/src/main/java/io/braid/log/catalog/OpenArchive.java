@@ -1,6 +1,7 @@
 package io.braid.log.catalog;
 
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.remote.ObjectControls;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteObject;
 import io.braid.log.remote.ShardObjects;
@@ -75,6 +76,29 @@ public final class OpenArchive {
 
     public RemoteObject object(CatalogEntry entry) {
         return (RemoteObject) segment(entry).file().store();
+    }
+
+    /** Reads the entry's index. */
+    public ObjectControls controls(CatalogEntry entry, ShardObjects objects) throws IOException {
+        return new ObjectControls(
+                objects, object(entry), segment(entry).index().batch(0).position());
+    }
+
+    /** Returns the entries whose objects are known to be missing or corrupt. */
+    public List<CatalogEntry> damaged() {
+        return catalog().entries().stream()
+                .filter(entry -> object(entry).health().isDamaged())
+                .toList();
+    }
+
+    /** Like {@link ArchiveState#boundaryUpTo}, but keeps the replica's own segments from the first damaged object on. */
+    public long intactBoundaryUpTo(long limitLsn, List<Segment> own) {
+        return state.boundaryUpTo(
+                damaged().stream()
+                        .filter(entry -> !state.reads(entry))
+                        .mapToLong(entry -> entry.info().firstLsn())
+                        .reduce(limitLsn, Math::min),
+                own);
     }
 
     /** Returns the segments below the frontier. */

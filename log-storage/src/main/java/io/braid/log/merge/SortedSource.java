@@ -49,7 +49,7 @@ final class SortedSource implements MergeSource {
         try (SortedFile file =
                 SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
             lsns = segment.isArchived()
-                    ? indexedLsns()
+                    ? indexedLsns(segment.index())
                     : file.lsns(segment.ordinal(), segment.index().batches());
             for (ByteBuffer control : file.controls()) {
                 if (filter.keeps(control, 0)) {
@@ -61,8 +61,7 @@ final class SortedSource implements MergeSource {
     }
 
     /** Reads the LSNs from the local index, because the section tables are spread over the entire object. */
-    private long[] indexedLsns() throws IOException {
-        SegmentIndex index = segment.index();
+    static long[] indexedLsns(SegmentIndex index) throws IOException {
         long[] found = new long[index.batches()];
         RowCursor cursor = new RowCursor();
         index.forEach(entry -> {

@@ -27,9 +27,9 @@ public final class ObjectFormat {
 
     static final int ROW_BYTES = 16;
 
-    private static final int ROW_SIZE = 8;
-    private static final int ROW_CRC = 12;
-    private static final int ZSTD_LEVEL = 1;
+    static final int ROW_SIZE = 8;
+    static final int ROW_CRC = 12;
+    static final int ZSTD_LEVEL = 1;
     private static final int TAIL_REQUEST_BYTES = 4 << 20;
     private static final ThreadLocal<ByteBuffer> DECOMPRESSED =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK_BYTES));
@@ -43,6 +43,9 @@ public final class ObjectFormat {
         /** Called when the response has arrived, before its blocks are verified and decompressed. */
         default void onResponse() {}
     }
+
+    /** Receives verified blocks without decompression. */
+    interface StoredBlockSink extends BlockSink {}
 
     public static int blockOf(long position) {
         return (int) (position / BLOCK_BYTES);
@@ -131,7 +134,7 @@ public final class ObjectFormat {
             if (crc(block) != rows.getInt(i * ROW_BYTES + ROW_CRC)) {
                 throw damaged(key, "block " + (first + i) + " has a CRC mismatch");
             }
-            if (size < object.blockBytes(first + i)) {
+            if (size < object.blockBytes(first + i) && !(sink instanceof StoredBlockSink)) {
                 ByteBuffer data = DECOMPRESSED.get().clear();
                 Zstd.decompress(data, block);
                 block = data.flip();
@@ -173,7 +176,7 @@ public final class ObjectFormat {
         }
     }
 
-    private static StoreException damaged(String key, String reason) {
+    static StoreException damaged(String key, String reason) {
         return new StoreException(StoreException.Kind.DAMAGED, "object " + key + " is damaged: " + reason);
     }
 

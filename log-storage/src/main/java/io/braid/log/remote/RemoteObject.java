@@ -4,6 +4,7 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReopeningReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -20,11 +21,16 @@ import java.util.BitSet;
 public final class RemoteObject implements SegmentStore {
     private final ShardObjects shard;
     private final StoredObject stored;
+    private final ObjectHealth health;
     private volatile KeptBlocks kept;
+
+    /** Whether a reader has found a corrupt batch, so that the store takes precedence over the kept blocks. */
+    private volatile boolean distrusted;
 
     RemoteObject(ShardObjects shard, StoredObject stored) throws IOException {
         this.shard = shard;
         this.stored = stored;
+        this.health = new ObjectHealth(shard, this);
         this.kept = KeptBlocks.open(blocksFile(), stored);
     }
 
@@ -45,7 +51,11 @@ public final class RemoteObject implements SegmentStore {
         return shard.file(stored.name(), ".blocks");
     }
 
-    private String key() {
+    public ObjectHealth health() {
+        return health;
+    }
+
+    String key() {
         return shard.keys().segment(stored.name());
     }
 
@@ -92,11 +102,31 @@ public final class RemoteObject implements SegmentStore {
         } catch (NoSuchFileException e) {
             throw new SegmentDeletedException("object " + stored.name() + " has left the archive");
         }
-        ObjectFormat.download(shard.remote().store(), key(), stored, first, rows, sink);
+        try {
+            ObjectFormat.download(shard.remote().store(), key(), stored, first, rows, sink);
+        } catch (StoreException e) {
+            health.onFailedRead(e);
+            throw e;
+        }
     }
 
+    /** Downloads any blocks with few requests. */
+    void download(BitSet blocks, ObjectFormat.BlockSink sink) throws IOException {
+        for (int first = blocks.nextSetBit(0); first >= 0; ) {
+            int end = Math.min(blocks.nextClearBit(first), first + ObjectFormat.REQUEST_BLOCKS);
+            download(first, end, sink);
+            first = blocks.nextSetBit(end);
+        }
+    }
+
+    /** Returns the kept blocks that readers use. */
     KeptBlocks kept() {
-        return kept;
+        return needsNewCopy() ? KeptBlocks.NONE : kept;
+    }
+
+    /** Returns whether the kept blocks may be corrupt, and the store can replace them. */
+    public boolean needsNewCopy() {
+        return distrusted && !health.isDamaged();
     }
 
     /** Returns the blocks that are on the local disk regardless of the cache. */
@@ -119,13 +149,15 @@ public final class RemoteObject implements SegmentStore {
                 Files.deleteIfExists(blocksFile());
             }
             replace(KeptBlocks.open(blocksFile(), stored));
+            distrusted = false;
             return null;
         });
     }
 
+    /** Leaves the file until {@link #keep} has replaced it, because it may be the last copy of the other batches. */
     @Override
-    public void discardCopy() throws IOException {
-        keep(new BitSet());
+    public void discardCopy() {
+        distrusted = true;
     }
 
     private void write(BitSet blocks, FileChannel file) throws IOException {
@@ -134,7 +166,7 @@ public final class RemoteObject implements SegmentStore {
         ByteBuffer buffer = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);
         for (int first = blocks.nextSetBit(0); first >= 0; ) {
             int end = first + 1;
-            if (kept.read(buffer.clear().limit(stored.blockBytes(first)), (long) first * ObjectFormat.BLOCK_BYTES)) {
+            if (kept().read(buffer.clear().limit(stored.blockBytes(first)), (long) first * ObjectFormat.BLOCK_BYTES)) {
                 sink.accept(first, buffer.flip());
             } else {
                 end = Math.min(blocks.nextClearBit(first), first + ObjectFormat.REQUEST_BLOCKS);

@@ -17,6 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -41,6 +42,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final Semaphore otherJobs = new Semaphore(OTHER_JOBS);
     private final ExecutorService requests = threads("braid-store", REQUEST_THREADS);
     private final ExecutorService jobs = threads("braid-archive", UPLOADS + OTHER_JOBS);
+    private final AtomicLong checksReservedUntilMs = new AtomicLong(Long.MIN_VALUE);
     private volatile boolean writable;
     private boolean scratchReady;
     private boolean closed;
@@ -54,7 +56,7 @@ public final class RemoteStorage implements AutoCloseable {
      * Creates the storage without any I/O. The caller closes the store.
      *
      * @param scratch a directory for the cache and unfinished objects, whose contents are discarded
-     * @param clusterId is called only for a log that has entries
+     * @param clusterId is called only for a log that has entries or leads
      */
     public RemoteStorage(
             ObjectStore store,
@@ -127,6 +129,14 @@ public final class RemoteStorage implements AutoCloseable {
     /** Returns the permits that limit the archive jobs of all logs. Uploads have their own, because they take long. */
     public Semaphore permits(boolean upload) {
         return upload ? uploads : otherJobs;
+    }
+
+    /** Returns the monotonic time at which an object's routine verification may start. A small object counts as a full request. */
+    public long reserveCheck(StoredObject object) {
+        long bytes = Math.max(object.dataBytes(), (long) ObjectFormat.REQUEST_BLOCKS * ObjectFormat.BLOCK_BYTES);
+        long costMs = bytes * 1000 / settings.checkBytesPerSecond();
+        long nowMs = monotonicMs();
+        return checksReservedUntilMs.updateAndGet(untilMs -> Math.max(untilMs, nowMs) + costMs) - costMs;
     }
 
     /** Returns the threads for the jobs that hold a permit. */

@@ -25,6 +25,21 @@ public record ShardKeys(String clusterId, int shard) {
         return pins() + owner + "/" + catalog;
     }
 
+    /** Returns the key of an empty object that reports a corrupt segment to the other replicas and to later leaders. */
+    public String damaged(ObjectName segment) {
+        return prefix() + "damaged/" + segment;
+    }
+
+    /** Returns the pin with which a follower offers a replacement for a segment. The catalog lists only that replacement. */
+    public String offer(ObjectName segment, ObjectName catalog) {
+        return pin("repair-" + segment, catalog);
+    }
+
+    /** Returns the key of an empty object that allows the deletion of stranded objects from before the name's epoch. */
+    public String discarded(ObjectName name) {
+        return prefix() + "discarded/" + name;
+    }
+
     /** Returns the prefix of all pins. */
     public String pins() {
         return prefix() + PINS;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,12 +26,13 @@ import java.util.regex.Pattern;
  * directory changes after {@link #close}. Thread-safe; blocks.
  */
 public final class ShardObjects {
-    private static final Pattern FILE = Pattern.compile("object-([0-9a-f-]+)\\.(idx|blocks)");
+    private static final Pattern FILE = Pattern.compile("object-([0-9a-f-]+)\\.(idx|blocks|controls)");
 
     private final RemoteStorage remote;
     private final int shard;
     private final Path directory;
     private final Map<ObjectName, RemoteObject> objects = new HashMap<>();
+    private final Set<ObjectName> suspects = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     /** Writes the contents of a new file. */
@@ -63,6 +65,11 @@ public final class ShardObjects {
 
     public ShardKeys keys() {
         return remote.keys(shard);
+    }
+
+    /** Returns the mutable set of objects that need a prompt verification, for example after a failed read. Does not block. */
+    public Set<ObjectName> suspects() {
+        return suspects;
     }
 
     Path file(ObjectName name, String suffix) {

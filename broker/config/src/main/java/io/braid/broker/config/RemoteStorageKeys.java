@@ -136,6 +136,19 @@ public final class RemoteStorageKeys {
             "ms",
             "The time within which the records of a deleted topic are erased from the object store. It must exceed"
                     + " the longest retention of restore points plus remote.storage.delete.grace.ms.");
+    public static final ConfigKey<Long> CHECK_INTERVAL_MS = key(
+            "remote.storage.check.interval.ms",
+            longInteger(100, MAX_MS),
+            "600000",
+            "ms",
+            "The time after which each replica checks that the store has its objects. Leaders also verify the contents"
+                    + " of each object once in 1,000 intervals.");
+    public static final ConfigKey<Long> CHECK_BYTES_PER_SECOND = key(
+            "remote.storage.check.bytes.per.second",
+            longInteger(1, Long.MAX_VALUE),
+            "2097152",
+            "bytes/s",
+            "The limit on a broker's average rate for that verification. Each object counts as at least 2 MiB.");
     public static final ConfigKey<Long> BACKUP_INTERVAL_MS = key(
             "backup.interval.ms",
             longInteger(-1, MAX_MS),
@@ -227,6 +240,8 @@ public final class RemoteStorageKeys {
                 REQUEST_TIMEOUT_MS,
                 DELETE_GRACE_MS,
                 ERASE_DEADLINE_MS,
+                CHECK_INTERVAL_MS,
+                CHECK_BYTES_PER_SECOND,
                 BACKUP_INTERVAL_MS,
                 BACKUP_RETENTION_MS,
                 BACKUP_KEEP_DAILY,

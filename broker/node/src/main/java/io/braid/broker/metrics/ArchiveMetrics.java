@@ -71,6 +71,12 @@ public final class ArchiveMetrics {
         set(Metric.RETENTION_PAUSED, retentionPaused ? 1 : 0);
     }
 
+    public void checked(long damagedObjects, long strandedObjects, boolean fenced) {
+        set(Metric.ARCHIVE_DAMAGED_OBJECTS, damagedObjects);
+        set(Metric.ARCHIVE_STRANDED_OBJECTS, strandedObjects);
+        set(Metric.ARCHIVE_FENCED, fenced ? 1 : 0);
+    }
+
     private void set(Metric metric, long value) {
         if (values.put(metric, value) == null) {
             meters.gauge(metric, () -> values.get(metric));

@@ -377,6 +377,21 @@ public final class HealthChecks {
                         "archiving or reading from the object store failed in the last 5 minutes",
                         action + " or in the broker's log");
             }
+            if (meters.sum(Metric.ARCHIVE_FENCED) > 0) {
+                report(
+                        Alert.OBJECT_STORE_FENCED,
+                        broker,
+                        "uploads and backups have stopped, because the store may belong to another copy of the cluster",
+                        action);
+            }
+            double damaged = meters.sum(Metric.ARCHIVE_DAMAGED_OBJECTS) + meters.sum(Metric.ARCHIVE_STRANDED_OBJECTS);
+            if (damaged > 0) {
+                report(
+                        Alert.ARCHIVE_DAMAGED,
+                        broker,
+                        "objects that are missing or corrupt, or hold records that a log has lost: " + count(damaged),
+                        "find the records and the fix with braid storage status");
+            }
             double lag = meters.sum(Metric.ARCHIVE_UPLOAD_LAG_SECONDS);
             if (lag > meters.sum(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS) + 900) {
                 report(

@@ -599,6 +599,21 @@ enum Metric {
             Kind.GAUGE,
             "replicas",
             "The number of replicas on this broker whose work on the archive fails."),
+    ARCHIVE_DAMAGED_OBJECTS(
+            "braid.archive.damaged.objects",
+            Kind.GAUGE,
+            "objects",
+            "The number of missing or corrupt objects in the shards that this broker leads."),
+    ARCHIVE_STRANDED_OBJECTS(
+            "braid.archive.stranded.objects",
+            Kind.GAUGE,
+            "objects",
+            "The number of objects with records that the logs of those shards have lost."),
+    ARCHIVE_FENCED(
+            "braid.archive.fenced",
+            Kind.GAUGE,
+            "",
+            "1 if the broker no longer changes the store because of another copy of the cluster or a changed URL."),
     ARCHIVE_LOCAL_BYTES(
             "braid.archive.local.bytes",
             Kind.GAUGE,

@@ -104,6 +104,8 @@ class HealthChecksTest {
             }
             case "BraidQueueProblem" -> meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
             case "BraidObjectStoreFails" -> meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, () -> 1, "put");
+            case "BraidObjectStoreFenced" -> meters.gauge(Metric.ARCHIVE_FENCED, () -> 1);
+            case "BraidArchiveDamaged" -> meters.gauge(Metric.ARCHIVE_DAMAGED_OBJECTS, () -> 1);
             case "BraidUploadLags" ->
                 use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
             case "BraidErasureOverdue" -> meters.gauge(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, () -> 3601);

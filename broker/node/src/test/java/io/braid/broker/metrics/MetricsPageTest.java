@@ -44,6 +44,7 @@ class MetricsPageTest {
         metrics.archive().reportBackups(true, 1, true);
         metrics.archive().watchCache(() -> 1, () -> 1, () -> 1);
         metrics.archive().intervals(1, 1);
+        metrics.archive().checked(1, 1, true);
         metrics.archive().report(new ArchiveMetrics.Led(1, 1, 1, 1, 1, 1, 1, 1), 1, 1, 1);
         metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false));
         var produce = ApiCatalog.builder()

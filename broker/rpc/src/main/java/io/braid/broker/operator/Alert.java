@@ -34,6 +34,8 @@ public enum Alert {
     MIRROR_LAGS("BraidMirrorLags", false),
     MIRROR_STOPPED("BraidMirrorStopped", true),
     OBJECT_STORE_FAILS("BraidObjectStoreFails", false),
+    OBJECT_STORE_FENCED("BraidObjectStoreFenced", true),
+    ARCHIVE_DAMAGED("BraidArchiveDamaged", true),
     UPLOAD_LAGS("BraidUploadLags", false),
     ERASURE_OVERDUE("BraidErasureOverdue", false),
     BACKUP_OVERDUE("BraidBackupOverdue", false),

@@ -4,10 +4,21 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
-/** The request of DescribeStorage or UploadShards, which has no fields. */
+/** The request of DescribeStorage or UploadShards. */
 public final class StorageRequest extends VendorMessage {
+    private StorageAction action;
+
     public StorageRequest(short apiKey) {
-        super(apiKey);
+        this(apiKey == OperatorApis.UPLOAD_SHARDS ? StorageAction.UPLOAD : StorageAction.NONE);
+    }
+
+    public StorageRequest(StorageAction action) {
+        super(action.api());
+        this.action = action;
+    }
+
+    public StorageAction action() {
+        return action;
     }
 
     @Override
@@ -15,4 +26,15 @@ public final class StorageRequest extends VendorMessage {
 
     @Override
     protected void decode(ByteReader in) {}
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        action.writeExtension(out);
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        StorageAction requested = StorageAction.read(in);
+        action = requested.api() == apiKey() ? requested : StorageAction.NONE;
+    }
 }

@@ -1,6 +1,7 @@
 package io.braid.broker.peer;
 
 import io.braid.broker.operator.ShardStorage;
+import io.braid.broker.operator.StoreChecks;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
@@ -12,17 +13,20 @@ public final class StorageReport extends VendorMessage {
     private List<ShardStorage> replicas;
     private long lastBackupMs;
     private String backupFailure;
+    private StoreChecks checks;
 
     public StorageReport() {
-        this("", List.of(), -1, "");
+        this("", List.of(), -1, "", StoreChecks.NONE);
     }
 
-    public StorageReport(String url, List<ShardStorage> replicas, long lastBackupMs, String backupFailure) {
+    public StorageReport(
+            String url, List<ShardStorage> replicas, long lastBackupMs, String backupFailure, StoreChecks checks) {
         super(ReplicationApis.STORAGE_REPORT);
         this.url = url;
         this.replicas = replicas;
         this.lastBackupMs = lastBackupMs;
         this.backupFailure = backupFailure;
+        this.checks = checks;
     }
 
     /** Returns the broker's store, or an empty string. */
@@ -44,6 +48,10 @@ public final class StorageReport extends VendorMessage {
         return backupFailure;
     }
 
+    public StoreChecks checks() {
+        return checks;
+    }
+
     @Override
     protected void encode(ByteWriter out) {
         out.writeString(url);
@@ -58,5 +66,15 @@ public final class StorageReport extends VendorMessage {
         replicas = in.readList(ShardStorage::read);
         lastBackupMs = in.readSigned();
         backupFailure = in.readString();
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        checks.write(out);
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        checks = StoreChecks.read(in);
     }
 }

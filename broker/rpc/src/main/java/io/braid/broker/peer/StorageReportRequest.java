@@ -1,25 +1,29 @@
 package io.braid.broker.peer;
 
+import io.braid.broker.operator.StorageAction;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 
 /** Requests a broker's part of the storage status. */
 public final class StorageReportRequest extends VendorMessage {
+    /** The only action that older releases know. */
     private boolean upload;
 
+    private StorageAction action;
+
     public StorageReportRequest() {
-        this(false);
+        this(StorageAction.NONE);
     }
 
-    public StorageReportRequest(boolean upload) {
+    public StorageReportRequest(StorageAction action) {
         super(ReplicationApis.STORAGE_REPORT);
-        this.upload = upload;
+        this.upload = action == StorageAction.UPLOAD;
+        this.action = action;
     }
 
-    /** Returns whether the broker's leaders should also start to upload their pending records. */
-    public boolean upload() {
-        return upload;
+    public StorageAction action() {
+        return action;
     }
 
     @Override
@@ -30,5 +34,16 @@ public final class StorageReportRequest extends VendorMessage {
     @Override
     protected void decode(ByteReader in) {
         upload = in.readBoolean();
+        action = upload ? StorageAction.UPLOAD : StorageAction.NONE;
+    }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        action.writeExtension(out);
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        action = StorageAction.read(in);
     }
 }

@@ -13,6 +13,7 @@ import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -99,6 +100,9 @@ final class ChangeSummary {
         }
         if (request instanceof DeleteRecordsRequestData delete) {
             return list(delete.topics(), topic -> topic.name());
+        }
+        if (request instanceof StorageRequest storage) {
+            return storage.action().name().toLowerCase(Locale.ROOT);
         }
         if (request instanceof DeleteGroupsRequestData delete) {
             return list(delete.groupsNames(), name -> name);

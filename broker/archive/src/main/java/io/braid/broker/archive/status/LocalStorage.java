@@ -1,14 +1,19 @@
 package io.braid.broker.archive.status;
 
 import io.braid.broker.archive.backup.BackupStatus;
+import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.ShardStorage;
+import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StoreChecks;
 import io.braid.broker.peer.StorageReport;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SteadyClock;
 import io.braid.log.SharedLog;
+import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
+import io.braid.log.archive.LogArchive;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Queries the archives of this broker's replicas, without any request to the store. Thread-safe.
+ * Queries the archives of this broker's replicas, without waiting for the store. Thread-safe.
  *
  * @param eraseAfterMs the time after which a leader rewrites an object that has dead bytes
  */
@@ -26,8 +31,11 @@ public record LocalStorage(
         long eraseAfterMs,
         MetadataSource metadata,
         Shards shards,
-        Supplier<BackupStatus> backups) {
+        Supplier<BackupStatus> backups,
+        Optional<FencedStore> store) {
     private static final long SHARD_TIMEOUT_S = 3;
+
+    private record Replica(ShardStorage storage, ArchiveDamage damage, boolean checking) {}
 
     /** Returns the store's URL, or an empty string. */
     String url() {
@@ -42,30 +50,40 @@ public record LocalStorage(
                 .isPresent();
     }
 
-    /** Returns a report, which omits the replicas that do not respond. With {@code upload}, also starts the uploads. */
-    public CompletableFuture<StorageReport> report(boolean upload) {
-        List<CompletableFuture<Optional<ShardStorage>>> replicas =
-                shards.ids().stream().map(id -> query(id, upload)).toList();
+    /** Starts an action and returns a report, which omits the replicas that do not respond. */
+    public CompletableFuture<StorageReport> report(StorageAction action) {
+        List<CompletableFuture<Optional<Replica>>> replicas =
+                shards.ids().stream().map(id -> query(id, action)).toList();
         BackupStatus backup = backups.get();
         // Only the scheduling broker learns that a point has expired.
         boolean exists = backup.points() > 0
                 && (backup.scheduling()
                         || backup.lastSuccessMs() + settings.backupRetentionMs() > System.currentTimeMillis());
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> new StorageReport(
+                .thenApply(done ->
+                        replicas.stream().flatMap(one -> one.join().stream()).toList())
+                .thenApply(all -> new StorageReport(
                         url(),
-                        replicas.stream().flatMap(one -> one.join().stream()).toList(),
+                        all.stream().map(Replica::storage).toList(),
                         exists ? backup.lastSuccessMs() : -1,
-                        backup.scheduling() ? backup.failure() : ""));
+                        backup.scheduling() ? backup.failure() : "",
+                        checks(all)));
     }
 
-    private CompletableFuture<Optional<ShardStorage>> query(int shardId, boolean upload) {
-        CompletableFuture<Optional<ShardStorage>> result = new CompletableFuture<>();
+    private CompletableFuture<Optional<Replica>> query(int shardId, StorageAction action) {
+        CompletableFuture<Optional<Replica>> result = new CompletableFuture<>();
         boolean submitted = shards.inspect(shardId, log -> {
-            if (upload) {
-                log.archive().uploadNow();
+            LogArchive archive = log.archive();
+            switch (action) {
+                case NONE -> {}
+                case UPLOAD -> archive.uploadNow();
+                case ADOPT -> archive.retryNow();
+                case LIST -> archive.checkNow(false);
+                case VERIFY -> archive.checkNow(true);
+                case DISCARD -> archive.discardStranded();
             }
-            result.complete(Optional.of(describe(shardId, log, SteadyClock.SYSTEM.nowMs())));
+            result.complete(Optional.of(new Replica(
+                    describe(shardId, log, SteadyClock.SYSTEM.nowMs()), archive.damage(), archive.isChecking())));
         });
         return result.completeOnTimeout(Optional.empty(), submitted ? SHARD_TIMEOUT_S : 0, TimeUnit.SECONDS);
     }
@@ -94,5 +112,39 @@ public record LocalStorage(
                 rewriteByMs,
                 Math.max(0, deadForMs - eraseAfterMs),
                 status.failure() == null ? "" : status.failure());
+    }
+
+    private StoreChecks checks(List<Replica> replicas) {
+        List<Replica> damaged = replicas.stream()
+                .filter(one -> one.damage().objects() + one.damage().strandedObjects() > 0
+                        && leads(one.storage().shard()))
+                .toList();
+        return new StoreChecks(
+                replicas.stream().anyMatch(Replica::checking),
+                store.map(FencedStore::conflict).orElse(""),
+                damaged.stream()
+                        .map(one -> new StoreChecks.Shard(
+                                one.storage().shard(),
+                                one.damage().objects(),
+                                one.damage().strandedObjects()))
+                        .toList(),
+                damaged.stream()
+                        .flatMap(one -> one.damage().unreadable().stream())
+                        .flatMap(range -> named(range).stream())
+                        .limit(StoreChecks.MAX_RANGES)
+                        .toList());
+    }
+
+    /** Returns empty if the topic or that copy of its partition has been deleted. */
+    private Optional<StoreChecks.Range> named(ArchiveDamage.Range range) {
+
+        return metadata.image()
+                .topic(range.topicId())
+                .map(topic -> new StoreChecks.Range(
+                        topic.name(),
+                        topic.relocations().partitionOf(range.storedAs()),
+                        range.firstOffset(),
+                        range.lastOffset()))
+                .filter(named -> named.partition() >= 0);
     }
 }

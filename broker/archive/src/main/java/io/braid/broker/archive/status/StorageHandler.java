@@ -2,10 +2,12 @@ package io.braid.broker.archive.status;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
@@ -16,6 +18,7 @@ import io.braid.broker.peer.StorageReportRequest;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.log.store.StoreException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +26,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles DescribeStorage and UploadShards by querying all running brokers. Thread-safe. */
 public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCalls peers, Executor background)
@@ -39,7 +44,7 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
-                    var unused = local.report(((StorageReportRequest) context.body()).upload())
+                    var unused = local.report(((StorageReportRequest) context.body()).action())
                             .thenAccept(context::reply);
                 },
                 ReplicationApis.STORAGE_REPORT);
@@ -69,38 +74,74 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
                     "nothing is archived below metadata.version " + MetadataVersion.ARCHIVE
                             + "; run braid features upgrade"));
         }
-        return collect(image, upload).thenApply(status -> new StorageResponse(api, status));
+        if (request.action() == StorageAction.VERIFY && image.metadataVersion() < MetadataVersion.STORE_CLAIMS) {
+            // A broker of an older release would skip its objects.
+            return CompletableFuture.completedFuture(new StorageResponse(
+                    api,
+                    Errors.INVALID_REQUEST,
+                    "verification requires metadata.version " + MetadataVersion.STORE_CLAIMS
+                            + "; run braid features upgrade"));
+        }
+        Supplier<CompletableFuture<StorageResponse>> status = () -> collect(image, request.action())
+                .thenApplyAsync(
+                        reports -> summarize(
+                                api,
+                                new StorageSummary(
+                                        local.url(),
+                                        image,
+                                        reports,
+                                        topic -> authorizer.allows(
+                                                caller, AclOperation.DESCRIBE, ResourceType.TOPIC, topic))),
+                        background);
+        if (request.action() != StorageAction.ADOPT) {
+            return status.get();
+        }
+        return CompletableFuture.supplyAsync(this::adopt, Parallel::start)
+                .thenCompose(problem -> problem.isEmpty()
+                        ? status.get()
+                        : CompletableFuture.completedFuture(
+                                new StorageResponse(api, Errors.KAFKA_STORAGE_ERROR, problem)));
     }
 
-    private CompletableFuture<StorageStatus> collect(ClusterImage image, boolean upload) {
+    /** Returns the reason for a failure, or an empty string. Blocks. */
+    private String adopt() {
+        try {
+            local.store().orElseThrow().adopt();
+            return "";
+        } catch (StoreException e) {
+            return e.getMessage();
+        }
+    }
+
+    private CompletableFuture<Map<Integer, StorageReport>> collect(ClusterImage image, StorageAction action) {
         Map<Integer, CompletableFuture<Optional<StorageReport>>> requests = new TreeMap<>();
         image.brokers().stream()
                 .filter(broker -> !broker.fenced())
                 .forEach(broker -> requests.put(
                         broker.id(),
-                        request(broker.id(), upload).handle((report, failure) -> Optional.ofNullable(report))));
+                        request(broker.id(), action).handle((report, failure) -> Optional.ofNullable(report))));
+        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> {
+                    Map<Integer, StorageReport> reports = new TreeMap<>();
+                    requests.forEach((id, request) -> request.join().ifPresent(report -> reports.put(id, report)));
+                    return reports;
+                });
+    }
+
+    private StorageResponse summarize(short api, StorageSummary summary) {
         RemoteStorageSettings settings = local.settings();
         ErasureForecast forecast = new ErasureForecast(
                 local.eraseAfterMs(),
                 settings.uploadIntervalMs(),
                 settings.backupRetentionMs(),
                 settings.deleteGraceMs());
-        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
-                .thenApplyAsync(
-                        done -> {
-                            Map<Integer, StorageReport> reports = new TreeMap<>();
-                            requests.forEach(
-                                    (id, request) -> request.join().ifPresent(report -> reports.put(id, report)));
-                            return new StorageSummary(local.url(), image, reports)
-                                    .status(forecast, System.currentTimeMillis());
-                        },
-                        background);
+        return new StorageResponse(api, summary.status(forecast, System.currentTimeMillis()), summary.checks());
     }
 
-    private CompletableFuture<StorageReport> request(int broker, boolean upload) {
+    private CompletableFuture<StorageReport> request(int broker, StorageAction action) {
         return broker == local.nodeId()
-                ? local.report(upload)
-                : peers.send(broker, ReplicationApis.STORAGE_REPORT, new StorageReportRequest(upload), PEER_TIMEOUT)
+                ? local.report(action)
+                : peers.send(broker, ReplicationApis.STORAGE_REPORT, new StorageReportRequest(action), PEER_TIMEOUT)
                         .thenApply(StorageReport.class::cast);
     }
 

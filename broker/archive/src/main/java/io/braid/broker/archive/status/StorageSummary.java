@@ -2,6 +2,7 @@ package io.braid.broker.archive.status;
 
 import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageStatus;
+import io.braid.broker.operator.StoreChecks;
 import io.braid.broker.peer.StorageReport;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,9 +19,11 @@ import java.util.stream.Stream;
  * Combines the brokers' reports into the cluster's status. A pure function.
  *
  * @param reports by broker id; lacks the brokers that have not responded
+ * @param visible whether the caller may see a topic's name
  */
-record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport> reports) {
+record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport> reports, Predicate<String> visible) {
     private static final int MAX_LISTED_SHARDS = 10;
+    private static final int MAX_LISTED_RANGES = 10;
     private static final long OVERDUE_MS = 3_600_000;
 
     StorageStatus status(ErasureForecast forecast, long nowMs) {
@@ -37,6 +41,7 @@ record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport
                 .max()
                 .orElse(-1);
         List<String> problems = new ArrayList<>();
+        checkStore(checks(), problems);
         image.brokers().forEach(broker -> checkBroker(broker.id(), problems));
         checkShards(leaders, replicas, problems);
         return new StorageStatus(
@@ -46,6 +51,50 @@ record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport
                 lastBackupMs,
                 forecast.of(leaders, replicas, lastBackupMs, nowMs),
                 problems);
+    }
+
+    StoreChecks checks() {
+        List<StoreChecks> all =
+                reports.values().stream().map(StorageReport::checks).toList();
+        return new StoreChecks(
+                all.stream().anyMatch(StoreChecks::running),
+                all.stream()
+                        .map(StoreChecks::conflict)
+                        .filter(one -> !one.isEmpty())
+                        .findFirst()
+                        .orElse(""),
+                all.stream().flatMap(one -> one.shards().stream()).toList(),
+                all.stream()
+                        .flatMap(one -> one.unreadable().stream())
+                        .filter(range -> visible.test(range.topic()))
+                        .limit(StoreChecks.MAX_RANGES)
+                        .toList());
+    }
+
+    private static void checkStore(StoreChecks checks, List<String> problems) {
+        if (!checks.conflict().isEmpty()) {
+            problems.add(checks.conflict());
+        }
+        add(
+                problems,
+                checks.shards().stream().filter(one -> one.damagedObjects() > 0).map(StoreChecks.Shard::id),
+                "objects are missing or corrupt, and no replica has repaired them yet; put them back,"
+                        + " or restore or delete any unreadable records");
+        checks.unreadable().stream()
+                .limit(MAX_LISTED_RANGES)
+                .forEach(range -> problems.add("topic " + range.topic() + " partition " + range.partition()
+                        + ": offsets " + range.firstOffset() + " to " + range.lastOffset() + " are unreadable"));
+        if (checks.unreadable().size() > MAX_LISTED_RANGES) {
+            problems.add("more records are unreadable; braid storage status --unreadable lists up to "
+                    + StoreChecks.MAX_RANGES + " ranges");
+        }
+        add(
+                problems,
+                checks.shards().stream()
+                        .filter(one -> one.strandedObjects() > 0)
+                        .map(StoreChecks.Shard::id),
+                "the store keeps records that the log has lost through an unclean election or an old or empty disk;"
+                        + " restore a backup if you need them, then run braid storage discard");
     }
 
     private void checkBroker(int id, List<String> problems) {
@@ -63,7 +112,8 @@ record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport
                     "broker " + id + " has remote.storage.url=" + report.url() + "; set the same store on all brokers");
         }
         List<ShardStorage> failing = report.replicas().stream()
-                .filter(one -> !one.failure().isEmpty())
+                .filter(one -> !one.failure().isEmpty()
+                        && !one.failure().equals(report.checks().conflict()))
                 .toList();
         if (!failing.isEmpty()) {
             add(

@@ -1,0 +1,284 @@
+package io.braid.broker.archive.fence;
+
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataVersion;
+import io.braid.log.store.InterceptingStore;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import io.braid.log.store.StoreOperation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's store, which rejects writes and deletions once another copy of the cluster has used it.
+ *
+ * <p>Every {@link Claim} is durable in the metadata before it reaches the store, so no crash or failover can leave a claim
+ * that the cluster does not know. A copy of the cluster's disks does not know the claims that followed the snapshot, and the
+ * original does not know the copy's. Thread-safe; blocks.
+ */
+public final class FencedStore extends InterceptingStore {
+    private static final Logger LOG = LoggerFactory.getLogger(FencedStore.class);
+    private static final long MIN_INTERVAL_MS = 1000;
+    private static final long MAX_INTERVAL_MS = 60_000;
+    private static final long INTERVAL_AFTER_CHANGE_MS = 10_000;
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final ObjectStore store;
+    private final String url;
+    private final int broker;
+    private final Supplier<MetadataSource> metadata;
+    private final LongSupplier monotonicMs;
+    private final long intervalMs;
+
+    private volatile Conflict conflict = new Conflict(-1, "", false);
+    private volatile long inspectedMs = NEVER;
+    private volatile long renewedMs = NEVER;
+    private volatile boolean changed;
+
+    /** The term of the last claim that this process has stored, or -1. */
+    private volatile long claimedTerm = -1;
+
+    private long run = newRun(); // guarded by this
+    private long announcedTerm = -1; // guarded by this
+
+    /**
+     * The reason why the store must not be changed until the next term.
+     *
+     * @param mutual whether the other copy started while this process held a claim, and therefore believes that it is alone
+     */
+    private record Conflict(long term, String reason, boolean mutual) {}
+
+    /** @param deleteGraceMs the time within which two running copies must notice each other */
+    public FencedStore(
+            ObjectStore store,
+            String url,
+            int broker,
+            Supplier<MetadataSource> metadata,
+            long deleteGraceMs,
+            LongSupplier monotonicMs) {
+        super(store);
+        this.store = store;
+        this.url = url;
+        this.broker = broker;
+        this.metadata = metadata;
+        this.monotonicMs = monotonicMs;
+        this.intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, deleteGraceMs / 4));
+    }
+
+    private static long newRun() {
+        return UUID.randomUUID().getLeastSignificantBits();
+    }
+
+    @Override
+    protected void intercept(StoreOperation operation, Request request) throws StoreException {
+        if (operation == StoreOperation.PUT || operation == StoreOperation.DELETE) {
+            requireOwnership(operation == StoreOperation.PUT ? intervalMs : 0);
+            changed = true;
+        }
+        request.send();
+    }
+
+    @Override
+    public void requireOwnership() throws StoreException {
+        requireOwnership(intervalMs);
+    }
+
+    private void requireOwnership(long maxAgeMs) throws StoreException {
+        requireNoConflict();
+        if (lacksClaim()) {
+            synchronized (this) {
+                if (lacksClaim()) {
+                    renew();
+                }
+            }
+        } else if (monotonicMs.getAsLong() - inspectedMs >= maxAgeMs) {
+            inspect();
+        }
+    }
+
+    private boolean lacksClaim() {
+        return usesClaims() && claimedTerm != history().term();
+    }
+
+    private boolean usesClaims() {
+        return history().image().metadataVersion() >= MetadataVersion.STORE_CLAIMS;
+    }
+
+    /** The store is shared if it has the claims of all running brokers. They renew those even in an emptied store. */
+    @Override
+    public boolean allowsRefill() {
+        try {
+            Set<Integer> writers = inspect().stream().map(Claim::broker).collect(Collectors.toSet());
+            return usesClaims()
+                    && history().image().brokers().stream()
+                            .allMatch(one -> one.id() == broker || one.fenced() || writers.contains(one.id()));
+        } catch (StoreException e) {
+            return false;
+        }
+    }
+
+    /** Returns the reason why the store must not be changed and the fix, or an empty string. Does not block. */
+    public String conflict() {
+        Conflict last = conflict;
+        return last.term() == history().term() ? last.reason() : "";
+    }
+
+    /** Renews the claim if that is due. Call this at least once per second. */
+    public void maintain() {
+        long nowMs = monotonicMs.getAsLong();
+        if (nowMs - renewedMs < (changed ? Math.min(intervalMs, INTERVAL_AFTER_CHANGE_MS) : intervalMs)
+                || !usesClaims()) {
+            return;
+        }
+        renewedMs = nowMs;
+        try {
+            try {
+                renew();
+            } finally {
+                announceConflict();
+            }
+        } catch (StoreException e) {
+            LOG.debug("event=store_claim_failed reason=\"{}\"", e.getMessage()); // The next write reports the failure.
+        }
+    }
+
+    /** Assigns the store to this copy of the cluster, which stops all other copies. */
+    public synchronized void adopt() throws StoreException {
+        if (!usesClaims()) {
+            throw new StoreException(
+                    StoreException.Kind.MISCONFIGURED,
+                    "adopting the store requires metadata.version " + MetadataVersion.STORE_CLAIMS
+                            + "; run braid features upgrade");
+        }
+        commit(history().barrier());
+        long term =
+                listClaims().stream().mapToLong(Claim::term).reduce(history().term(), Math::max) + 1;
+        commit(history().startTerm(term));
+        claim();
+        LOG.warn("event=store_adopted term={}", term);
+    }
+
+    private synchronized void renew() throws StoreException {
+        List<Claim> claims = inspect();
+        changed = false;
+        Claim claim = claim();
+        // The previous claim stays, because a listing is not atomic and may miss the new one.
+        String prefix = history().prefix();
+        store.delete(claims.stream()
+                .filter(old -> old.term() < claim.term()
+                        || (old.broker() == broker && old.generation() < claim.generation() - 1))
+                .map(old -> prefix + old.name())
+                .toList());
+    }
+
+    /** Stops the other copy with one more claim. It has a new run, because a snapshot may have included this process's memory. */
+    private synchronized void announceConflict() throws StoreException {
+        Conflict last = conflict;
+        if (last.mutual() && last.term() == history().term() && announcedTerm != last.term()) {
+            run = newRun();
+            announcedTerm = claim().term();
+        }
+    }
+
+    private Claim claim() throws StoreException {
+        ClaimHistory history = history();
+        Claim claim = history.next(broker, run);
+        commit(history.add(claim, url));
+        store.put(history.prefix() + claim.name(), Content.of(new byte[0]));
+        claimedTerm = claim.term();
+        renewedMs = monotonicMs.getAsLong();
+        return claim;
+    }
+
+    /** Returns the claims in the store, or throws if the store is not this cluster's. */
+    private List<Claim> inspect() throws StoreException {
+        requireNoConflict();
+        long startMs = monotonicMs.getAsLong();
+        List<Claim> claims = listClaims();
+        if (findConflict(claims).isPresent()) {
+            commit(history().barrier());
+            findConflict(claims).ifPresent(found -> {
+                conflict = found;
+                LOG.error("event=store_fenced reason=\"{}\"", found.reason());
+            });
+            requireNoConflict();
+        }
+        inspectedMs = startMs;
+        return claims;
+    }
+
+    private Optional<Conflict> findConflict(List<Claim> claims) {
+        ClaimHistory history = history();
+        if (claims.isEmpty()) {
+            return history.lastUrl(broker)
+                    .filter(last -> !last.equals(url))
+                    .map(last -> new Conflict(
+                            history.term(),
+                            "the cluster's archive is in " + last + ", not in " + url
+                                    + "; correct remote.storage.url, or run braid storage adopt to fill the new store",
+                            false));
+        }
+        return claims.stream()
+                .filter(history::isForeign)
+                .max(Comparator.comparingLong(Claim::term))
+                .map(claim -> new Conflict(
+                        history.term(),
+                        "another copy of this cluster, such as one started from a disk snapshot, has written "
+                                + history.prefix() + claim.name()
+                                + ", so this copy no longer changes the store; stop the unwanted copy, and run"
+                                + " braid storage adopt on the other if it reports this too",
+                        claim.term() == claimedTerm));
+    }
+
+    private void requireNoConflict() throws StoreException {
+        String reason = conflict();
+        if (!reason.isEmpty()) {
+            throw new StoreException(StoreException.Kind.MISCONFIGURED, reason);
+        }
+    }
+
+    private List<Claim> listClaims() throws StoreException {
+        if (history().image().clusterId().isEmpty()) {
+            throw new StoreException(StoreException.Kind.UNAVAILABLE, "the broker has no metadata yet");
+        }
+        String prefix = history().prefix();
+        List<Claim> claims = new ArrayList<>();
+        store.list(prefix, object -> Claim.parse(object.key().substring(prefix.length()))
+                .ifPresent(claims::add));
+        return claims;
+    }
+
+    private ClaimHistory history() {
+        return new ClaimHistory(metadata.get().image());
+    }
+
+    private void commit(Command command) throws StoreException {
+        String problem;
+        try {
+            CommandResult result = metadata.get().submit(command).get();
+            if (result.ok() && result.items().stream().allMatch(CommandResult.Item::ok)) {
+                return;
+            }
+            problem = result.message();
+        } catch (ExecutionException e) {
+            problem = e.getMessage();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            problem = "the broker is stopping";
+        }
+        throw new StoreException(
+                StoreException.Kind.UNAVAILABLE, "the controllers did not confirm the claim on the store: " + problem);
+    }
+}

@@ -1,0 +1,199 @@
+package io.braid.broker.archive.fence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.LocalController;
+import io.braid.image.ClusterImage;
+import io.braid.log.store.MemoryStore;
+import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+class FencedStoreTest {
+    private static final ObjectStore.Content EMPTY = ObjectStore.Content.of(new byte[0]);
+
+    private final MemoryStore store = new MemoryStore();
+    private final Cluster original = new Cluster();
+    private long nowMs;
+
+    /** The metadata of one copy of a cluster with two brokers. */
+    private final class Cluster implements MetadataSource {
+        final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 1);
+        final List<Command> commands = new ArrayList<>();
+
+        /** The image that brokers see until their next command, or null for the newest. */
+        ClusterImage stale;
+
+        boolean down;
+
+        Cluster() {
+            controller.addBroker(2, "PLAINTEXT", "localhost", 2);
+        }
+
+        Cluster snapshot() {
+            Cluster copy = new Cluster();
+            commands.forEach(copy.controller::apply);
+            return copy;
+        }
+
+        FencedStore start(int broker) {
+            return start(broker, store, "s3://a");
+        }
+
+        FencedStore start(int broker, ObjectStore target, String url) {
+            return new FencedStore(target, url, broker, () -> this, 600_000, () -> nowMs);
+        }
+
+        @Override
+        public ClusterImage image() {
+            return stale == null ? controller.image() : stale;
+        }
+
+        @Override
+        public CompletableFuture<CommandResult> submit(Command command) {
+            if (down) {
+                return CompletableFuture.completedFuture(CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no quorum"));
+            }
+            commands.add(command);
+            stale = null;
+            return controller.submit(command);
+        }
+    }
+
+    private void passMinute(FencedStore... brokers) {
+        nowMs += 60_000;
+        Stream.of(brokers).forEach(FencedStore::maintain);
+    }
+
+    private static void assertFenced(FencedStore broker) {
+        assertThatThrownBy(() -> broker.delete(List.of("data"))).hasMessageContaining("another copy of this cluster");
+        assertThatThrownBy(() -> broker.put("more", EMPTY)).hasMessage(broker.conflict());
+        assertThat(broker.allowsRefill()).isFalse();
+    }
+
+    @Test
+    void noBrokerOfAnOutdatedCopyChangesTheStore() throws StoreException {
+        FencedStore broker = original.start(1);
+        broker.put("data", EMPTY);
+        Cluster copy = original.snapshot();
+        passMinute(broker);
+        List<String> before = store.keys();
+        for (FencedStore copied : List.of(copy.start(1), copy.start(2))) {
+            passMinute(copied);
+            assertFenced(copied);
+            assertThat(copied.get("data", 0)).isEmpty();
+        }
+        assertThat(store.keys()).isEqualTo(before);
+        broker.delete(List.of("data"));
+    }
+
+    @Test
+    void copyThatWritesFirstStopsTogetherWithTheOriginalUntilOneAdoptsTheStore() throws StoreException {
+        FencedStore first = original.start(1);
+        FencedStore second = original.start(2);
+        passMinute(first, second);
+        FencedStore copy = original.snapshot().start(1);
+        copy.put("data", EMPTY);
+        passMinute(first, second);
+        Stream.of(copy, first, second, original.start(1)).forEach(FencedStoreTest::assertFenced);
+
+        first.adopt();
+        passMinute(copy, first, second);
+        assertFenced(copy);
+        second.delete(List.of("data"));
+    }
+
+    @Test
+    void stoppedOriginalTakesTheStoreBackFromARunningCopy() throws StoreException {
+        passMinute(original.start(1));
+        FencedStore copy = original.snapshot().start(1);
+        copy.put("data", EMPTY);
+        FencedStore restarted = original.start(1);
+        assertFenced(restarted);
+        restarted.adopt();
+        assertFenced(copy);
+        passMinute(copy, restarted);
+        restarted.delete(List.of("data"));
+    }
+
+    @Test
+    void crashesStaleImagesAndLateRequestsNeverFence() throws StoreException {
+        Random random = new Random(1);
+        FencedStore[] brokers = {original.start(1), original.start(2)};
+        List<Fault> faults = List.of(Fault.DOWN, Fault.LATE, Fault.LOST_RESPONSE);
+        store.inject((operation, key) -> random.nextInt(4) == 0 ? faults.get(random.nextInt(3)) : Fault.NONE);
+        for (int step = 1; step <= 2000; step++) {
+            int i = random.nextInt(2);
+            brokers[i] = random.nextInt(3) == 0 ? original.start(i + 1) : brokers[i];
+            original.down = random.nextInt(10) == 0;
+            ClusterImage before = original.image();
+            passMinute(brokers[i]);
+            original.stale = random.nextBoolean() ? before : null;
+            if (step % 250 == 0) {
+                store.applyLateRequests();
+            }
+            assertThat(brokers[i].conflict()).isEmpty();
+        }
+        store.inject(Fault.NONE);
+        original.down = false;
+        passMinute(brokers);
+        passMinute(brokers);
+        assertThat(store.keys()).hasSize(4);
+        original.image().forEachConfig(config -> assertThat(config.configs()).hasSize(ClaimHistory.MAX_RUNS));
+    }
+
+    @Test
+    void claimedStoreStaysWritableWithoutControllers() throws StoreException {
+        FencedStore broker = original.start(1);
+        passMinute(broker);
+        original.down = true;
+        passMinute(broker);
+        broker.put("data", EMPTY);
+        assertThat(store.keys()).contains("data");
+    }
+
+    @Test
+    void emptyStoreIsRefilledOnlyIfAllBrokersUseIt() throws StoreException {
+        FencedStore first = original.start(1);
+        FencedStore second = original.start(2);
+        passMinute(first, second);
+        store.delete(store.keys());
+        passMinute(first);
+        assertThat(first.allowsRefill()).isFalse();
+        passMinute(second);
+        assertThat(first.allowsRefill()).isTrue();
+    }
+
+    @Test
+    void emptyStoreUnderANewUrlMustBeAdopted() throws StoreException {
+        passMinute(original.start(1));
+        original.start(1, store, "s3://copied").put("data", EMPTY);
+        FencedStore moved = original.start(1, new MemoryStore(), "s3://empty");
+        assertThatThrownBy(() -> moved.put("data", EMPTY)).hasMessageContaining("is in s3://copied, not in s3://empty");
+        moved.adopt();
+        moved.put("data", EMPTY);
+    }
+
+    @Test
+    void claimHasAStableFormatAndIsNoConfigChange() {
+        ClusterImage before = original.image();
+        Claim claim = Claim.parse("1-2-3-00000000000000ff").orElseThrow();
+        original.controller.apply(new ClaimHistory(before).add(claim, "s3://a"));
+        assertThat(claim).isEqualTo(new Claim(1, 2, 3, 255));
+        assertThat(original.image().config((byte) 120, before.clusterId() + "/writers/1"))
+                .isEqualTo(Map.of("1-2-3-00000000000000ff", "s3://a"));
+        assertThat(original.image().changesSince(before).configsChanged()).isFalse();
+    }
+}

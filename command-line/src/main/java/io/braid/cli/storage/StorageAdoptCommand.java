@@ -1,0 +1,44 @@
+package io.braid.cli.storage;
+
+import io.braid.broker.operator.StorageAction;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "adopt",
+        description = {
+            "Assign the object store to this cluster after a conflict with a copy of it, or after a change of URL.",
+            "Other copies stop changing the store, and this cluster may delete the objects that they need."
+        },
+        sortOptions = false)
+final class StorageAdoptCommand extends OperatorCommand {
+    @Option(names = "--yes", description = "Confirm the change. Required.")
+    private boolean yes;
+
+    StorageAdoptCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void check() {
+        if (!yes) {
+            throw CliException.usage(
+                    "other copies of the cluster may lose their archived records; stop them, then add --yes");
+        }
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        print(Fields.of(
+                "adopted",
+                StorageCommand.perform(client, StorageAction.ADOPT, 0).status().url()));
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,54 @@
+package io.braid.cli.storage;
+
+import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StorageResponse;
+import io.braid.broker.operator.StoreChecks;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "discard",
+        description = {
+            "Give up the archived records that logs have lost through an unclean election or an old or empty disk.",
+            "Leaders delete those objects once no restore point needs them."
+        },
+        sortOptions = false)
+final class StorageDiscardCommand extends OperatorCommand {
+    private static final int WAIT_SECONDS = 60;
+
+    @Option(names = "--yes", description = "Confirm the change. Required.")
+    private boolean yes;
+
+    StorageDiscardCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void check() {
+        if (!yes) {
+            throw CliException.usage(
+                    "the objects may be the last copies of their records; restore the records that you need, then add --yes");
+        }
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        StorageResponse response = StorageCommand.perform(client, StorageAction.DISCARD, WAIT_SECONDS);
+        int left = response.checks().orElse(StoreChecks.NONE).shards().stream()
+                .mapToInt(StoreChecks.Shard::strandedObjects)
+                .sum();
+        print(Fields.of("strandedObjects", left));
+        if (left > 0 || !response.status().complete()) {
+            response.status().problems().forEach(this::problem);
+            return ExitCode.FAILED;
+        }
+        return ExitCode.DONE;
+    }
+}

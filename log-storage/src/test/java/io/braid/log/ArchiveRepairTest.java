@@ -1,0 +1,321 @@
+package io.braid.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.log.archive.ArchiveDamage;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.retention.Retention;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreOperation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArchiveRepairTest {
+    private static final PartitionKey TIERED = new PartitionKey(ArchivedShard.TIERED, 1, 0);
+    private static final PartitionKey LOCAL = new PartitionKey(ArchivedShard.LOCAL, 1, 0);
+    private static final RetentionPolicy KEEP_ALL = topic -> Retention.UNLIMITED;
+
+    @TempDir
+    Path root;
+
+    private ArchivedShard shard;
+    private ArchivedRecords records;
+    private ArchivedShard.Replica follower;
+
+    @BeforeEach
+    void open() throws IOException {
+        shard = new ArchivedShard(root, 2, true, true);
+        records = new ArchivedRecords(shard);
+        follower = shard.replicas.get(1);
+        shard.policy = KEEP_ALL;
+        shard.enable();
+        shard.elect(shard.leader);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        shard.close();
+    }
+
+    private void write(PartitionKey partition, int count) {
+        for (int i = 0; i < count; i++) {
+            records.write(partition, "k", 20_000);
+        }
+    }
+
+    private void archive(PartitionKey partition, int count) throws IOException {
+        write(partition, count);
+        shard.settle();
+    }
+
+    private List<String> keys(String part) {
+        return shard.store.keys().stream().filter(key -> key.contains(part)).toList();
+    }
+
+    private Map<String, ByteBuffer> contents(String part) throws IOException {
+        Map<String, ByteBuffer> all = new TreeMap<>();
+        for (String key : keys(part)) {
+            all.put(key, ByteBuffer.wrap(shard.store.get(key, Integer.MAX_VALUE)));
+        }
+        return all;
+    }
+
+    private void damage(String key, String how) throws IOException {
+        byte[] bytes = shard.store.get(key, Integer.MAX_VALUE);
+        switch (how) {
+            case "missing" -> shard.store.delete(List.of(key));
+            case "truncated" -> shard.store.put(key, ObjectStore.Content.of(Arrays.copyOf(bytes, 20)));
+            case "start" -> shard.store.flip(key, 20);
+            default -> shard.store.flip(key, bytes.length - 1);
+        }
+    }
+
+    /** Also reads through a new replica, which has no records of its own. */
+    private void assertIntact() throws IOException {
+        shard.settle();
+        for (ArchivedShard.Replica replica : shard.replicas) {
+            assertThat(replica.status().failure()).isNull();
+            assertThat(replica.damage()).isEqualTo(new ArchiveDamage(0, 0, List.of()));
+            if (replica != shard.leader) {
+                replica.replace();
+            }
+        }
+        assertThat(keys("/damaged/")).isEmpty();
+        assertThat(keys("/pins/")).isEmpty();
+        records.checkAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "truncated", "start"})
+    void localRetentionWaitsUntilTheObjectIsRepaired(String how) throws IOException {
+        archive(TIERED, 15);
+        Map<String, ByteBuffer> before = contents(".segment");
+        damage(keys(".segment").get(0), how);
+        shard.store.inject((operation, key) -> operation == StoreOperation.PUT ? Fault.DENIED : Fault.NONE);
+        shard.policy = ArchivedShard.POLICY;
+        shard.settle(0);
+        shard.settle();
+        assertThat(shard.leader.damage()).isEqualTo(new ArchiveDamage(1, 0, List.of()));
+        records.checkAll();
+
+        shard.store.inject(Fault.NONE);
+        assertIntact();
+        assertThat(contents(".segment")).isEqualTo(before);
+        assertThat(shard.leader.status().frontierLsn()).isPositive();
+    }
+
+    @Test
+    void keptBlocksStayUntilTheyHaveRepairedTheObject() throws IOException {
+        archive(TIERED, 15);
+        shard.policy = ArchivedShard.POLICY;
+        shard.settle();
+        shard.policy = KEEP_ALL;
+        shard.settle();
+        Map<String, ByteBuffer> before = contents(".segment");
+        shard.store.delete(before.keySet());
+        OpenArchive archive = shard.leader.log().archive().forCopy();
+        archive.object(archive.catalog().entries().get(0)).discardCopy();
+        shard.policy = ArchivedShard.POLICY;
+        follower.replace();
+        shard.settle(0);
+        assertIntact();
+        assertThat(contents(".segment")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".segment, start", ".segment, end", ".catalog, missing", ".catalog, end"})
+    void routineChecksFindDamageThatNoReaderMeets(String suffix, String how) throws IOException {
+        archive(LOCAL, 15);
+        Map<String, ByteBuffer> before = contents("");
+        damage(keys(suffix).get(0), how);
+        shard.elect(follower);
+        assertIntact();
+        assertThat(contents(""))
+                .containsAllEntriesOf(before.entrySet().stream()
+                        .filter(one -> one.getKey().endsWith(".segment"))
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        Catalog catalog = follower.log().archive().forCopy().catalog();
+        assertThat(Catalog.load(shard.store, follower.remote.keys(0), catalog.name()))
+                .isEqualTo(catalog);
+    }
+
+    @Test
+    void replicasRefillAnEmptyStore() throws IOException {
+        for (int i = 0; i < 10; i++) {
+            archive(LOCAL, 1);
+        }
+        Map<String, ByteBuffer> before = contents("");
+        shard.store.delete(before.keySet());
+        assertIntact();
+        assertThat(contents("")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"missing, true", "start, true", "missing, false"})
+    void followerRepairsAnObjectThatTheLeaderCannotRead(String how, boolean hasControls) throws IOException {
+        write(TIERED, 15);
+        records.deleteOldest(TIERED, 0);
+        shard.settle();
+        records.deleteOldest(TIERED, 0);
+        shard.settle();
+        ArchivedShard.Replica complete = shard.leader;
+        follower.replace();
+        shard.elect(follower);
+        complete.restartWithout(hasControls ? "" : ".*controls");
+        Map<String, ByteBuffer> before = contents(".segment");
+        damage(keys(".segment").get(0), how);
+        shard.settle();
+        assertIntact();
+        assertThat(contents(".segment").equals(before))
+                .as("the object is identical")
+                .isEqualTo(hasControls);
+    }
+
+    @Test
+    void controlsFileHoldsTheEntriesAndTheirChecksum() throws IOException {
+        archive(LOCAL, 1);
+        ObjectName name =
+                follower.log().archive().forCopy().catalog().entries().get(0).name();
+        ByteBuffer file =
+                ByteBuffer.wrap(Files.readAllBytes(follower.directory().resolve("object-" + name + ".controls")));
+        CRC32C crc = new CRC32C();
+        crc.update(file.slice(0, 64));
+        assertThat(file.limit()).isEqualTo(68);
+        assertThat(EntryHeader.leaderEpoch(file, 0)).isEqualTo(shard.epoch);
+        assertThat(file.getInt(64)).isEqualTo((int) crc.getValue());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"start, 6", "missing, 12"})
+    void unreadableOffsetsAreReportedAcrossFailoverUntilTheyAreDeleted(String how, long lastOffset) throws IOException {
+        shard.policy = ArchivedShard.POLICY;
+        for (int i = 0; i < 13; i++) {
+            records.write(TIERED, "k", 21_000);
+        }
+        archive(LOCAL, 1);
+        damage(keys(".segment").get(0), how);
+        shard.leader.log().archive().checkNow(true);
+        shard.settle(1000);
+        shard.elect(follower);
+        follower.kill();
+        shard.settle(1000);
+        assertThat(follower.damage().unreadable()).containsExactly(new ArchiveDamage.Range(TIERED, 0, lastOffset));
+
+        records.deleteOldest(TIERED, (lastOffset + 0.5) / 13);
+        shard.settle();
+        assertIntact();
+    }
+
+    @Test
+    void lostMergedObjectIsRebuiltFromTheObjectsThatItReplaced() throws IOException {
+        shard.policy = ArchivedShard.POLICY;
+        for (int i = 0; i < 7; i++) {
+            archive(TIERED, 1);
+        }
+        write(TIERED, 1);
+        while (shard.leader.status().objects() != 1) {
+            shard.settle(500);
+        }
+        damage(
+                follower.remote
+                        .keys(0)
+                        .segment(follower.log()
+                                .archive()
+                                .forCopy()
+                                .catalog()
+                                .entries()
+                                .get(0)
+                                .name()),
+                "start");
+        assertIntact();
+        assertThat(keys(".segment")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".segment", ".catalog"})
+    void leaderRepeatsAnUploadThatWasLostBeforeAnyReplicaAppliedIt(String suffix) throws IOException {
+        archive(LOCAL, 1);
+        List<String> old = keys(suffix);
+        write(LOCAL, 1);
+        shard.leader.log().archive().uploadNow();
+        while (shard.leader.log().archive().isCurrent()) {
+            shard.leader.step();
+            shard.commit();
+        }
+        shard.store.delete(
+                keys(suffix).stream().filter(key -> !old.contains(key)).toList());
+        shard.leader.kill();
+        shard.settle();
+        assertIntact();
+        assertThat(shard.leader.status().objects()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void objectsThatTheLogHasLostStayUntilAnOperatorDiscardsThem(boolean emptyDisk) throws IOException {
+        archive(LOCAL, 1);
+        List<String> common = emptyDisk ? List.of() : keys(".segment");
+        if (!emptyDisk) {
+            shard.replicas.remove(follower);
+        }
+        archive(LOCAL, 1);
+        List<String> all = keys(".segment");
+        shard.electUncleanly(emptyDisk ? shard.new Replica(1, true) : follower);
+        shard.enable();
+        shard.settle();
+        shard.leader.kill();
+        shard.settle();
+        assertThat(keys(".segment")).isEqualTo(all);
+        assertThat(shard.leader.damage().strandedObjects()).isEqualTo(all.size() - common.size());
+
+        shard.leader.log().archive().discardStranded();
+        shard.settle();
+        assertThat(keys(".segment")).isEqualTo(common);
+        assertThat(keys("discarded")).containsExactly("cluster/shards/0/discarded/0000000003-0000000000000000");
+        assertThat(shard.leader.damage().strandedObjects()).isZero();
+    }
+
+    @Test
+    void routineChecksKeepTheirRate() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            archive(LOCAL, 1);
+        }
+        shard.elect(follower);
+        shard.settle();
+        List<String> requests = new ArrayList<>();
+        shard.store.inject((operation, key) -> requests.add(key) ? Fault.NONE : Fault.DOWN);
+        for (int i = 0; i < 40; i++) {
+            shard.settle(ArchivedShard.CHECK_INTERVAL_MS / 10);
+        }
+        assertThat(requests)
+                .as("a listing and the catalog per replica and interval")
+                .filteredOn(key -> !key.endsWith(".segment"))
+                .hasSize(2 * 2 * 4);
+        assertThat(requests)
+                .as("an object per 21 s")
+                .filteredOn(key -> key.endsWith(".segment"))
+                .hasSizeBetween(2, 4);
+    }
+}
