@@ -138,7 +138,7 @@ await_status old 'stopped: the source has truncated'
 
 step "promoting the intact topics"
 mirror promote old --prefix m.ok. --timeout 60
-mirror status old
+if mirror status old; then die "the status missed the stopped partition"; fi
 fill "$target" check
 
 if [ "$version" = 4.3.1 ]; then

@@ -34,7 +34,7 @@ consumer=$!
 step "Braid copies the topic while it is in use"
 mirror create "$run" --from "$SOURCE" --prefix "$run."
 mirror verify "$run"
-mirror status "$run"
+mirror status "$run" || true # exits with 1 while the copy lags behind the running application
 
 step "The application stops, with half of the orders unread, and Braid takes over"
 wait "$producer"

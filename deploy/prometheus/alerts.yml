@@ -298,6 +298,15 @@ groups:
           summary: 'Mirror link {{ $labels.link }} has stopped copying {{ $value }} partitions.'
           runbook: docs/guides/troubleshoot.md#braidmirrorstopped
 
+      - alert: BraidMirrorIncomplete
+        expr: max by (link) (braid_mirror_incomplete) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Mirror link {{ $labels.link }} cannot copy everything.'
+          runbook: docs/guides/troubleshoot.md#braidmirrorincomplete
+
   - name: braid-object-storage
     rules:
       - alert: BraidObjectStoreFails

@@ -187,6 +187,18 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations: {summary: 'a has 3 missing, corrupt or stranded objects.', runbook: docs/guides/troubleshoot.md#braidarchivedamaged}
 
+  - name: a link that stays incomplete fires an alert
+    interval: 1m
+    input_series:
+      - {series: 'braid_mirror_incomplete{job="braid", instance="a", link="east"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BraidMirrorIncomplete, exp_alerts: []}
+      - eval_time: 15m
+        alertname: BraidMirrorIncomplete
+        exp_alerts:
+          - exp_labels: {severity: critical, link: east}
+            exp_annotations: {summary: Mirror link east cannot copy everything., runbook: docs/guides/troubleshoot.md#braidmirrorincomplete}
+
   - name: a store outage fires alerts, but one failed request, a long upload interval and disabled backups do not
     interval: 1m
     input_series:

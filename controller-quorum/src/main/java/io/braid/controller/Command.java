@@ -425,6 +425,9 @@ public sealed interface Command {
 
         @Override
         public short sinceMetadataVersion() {
+            if (change instanceof MirrorChange.SetAllStates) {
+                return MetadataVersion.PROMOTION_BY_CHANGE;
+            }
             return change instanceof MirrorChange.DeleteOrphans
                     ? MetadataVersion.UNATTENDED_STANDBY
                     : MetadataVersion.MIRRORING;

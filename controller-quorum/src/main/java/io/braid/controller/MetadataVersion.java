@@ -105,6 +105,12 @@ public final class MetadataVersion {
     /** From this level on, brokers claim the object store, so that a copy of the cluster cannot change it. */
     public static final short STORE_CLAIMS = 15;
 
+    /** From this level on, one record changes the state of a promotion's topics, and brokers name their unsettled copies. */
+    public static final short PROMOTION_BY_CHANGE = 15;
+
+    /** From this level on, links list and delete the group offsets that they have copied. */
+    public static final short COPIED_OFFSET_DELETION = 15;
+
     /** From this level on, gateways advertise scans, because every broker to which they forward supports them. */
     public static final short GATEWAY_SCANS = 15;
 

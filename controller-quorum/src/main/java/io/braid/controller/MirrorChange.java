@@ -97,7 +97,7 @@ public sealed interface MirrorChange {
      */
     record Promote(TopicScope scope, boolean force) implements MirrorChange {}
 
-    /** Cancels the promotions within a scope. Rejected once they have stopped a topic. */
+    /** Cancels the promotions within a scope. Rejected once they are finishing, or have stopped a topic by force. */
     record CancelPromotion(TopicScope scope) implements MirrorChange {}
 
     /**
@@ -110,6 +110,9 @@ public sealed interface MirrorChange {
             report = List.copyOf(report);
         }
     }
+
+    /** Like {@link SetTopicStates} for all topics of a promotion. Also rejected while another promotion runs within it. */
+    record SetAllStates(long promotionId, int step, MirrorState state) implements MirrorChange {}
 
     /**
      * Sets the state of some topics of a promotion, and ignores other topics. Rejected with INVALID_UPDATE_VERSION if the

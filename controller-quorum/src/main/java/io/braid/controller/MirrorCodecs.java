@@ -127,7 +127,17 @@ public final class MirrorCodecs {
                             in.readVarlong(),
                             in.readVarint(),
                             MirrorState.of(in.readByte()),
-                            in.readList(ByteReader::readUuid)));
+                            in.readList(ByteReader::readUuid)))
+            .add(
+                    11,
+                    MirrorChange.SetAllStates.class,
+                    (out, c) -> {
+                        out.writeVarlong(c.promotionId());
+                        out.writeVarint(c.step());
+                        out.writeByte(c.state().id());
+                    },
+                    in -> new MirrorChange.SetAllStates(
+                            in.readVarlong(), in.readVarint(), MirrorState.of(in.readByte())));
 
     private MirrorCodecs() {}
 

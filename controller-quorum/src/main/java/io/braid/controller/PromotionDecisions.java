@@ -14,7 +14,6 @@ import io.braid.image.TopicScopes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,6 +48,13 @@ final class PromotionDecisions {
                     .map(promotion -> advance(promotion, advance.phase(), advance.report()))
                     .orElseGet(PromotionDecisions::stale);
         }
+        if (change instanceof MirrorChange.SetAllStates set) {
+            return current(set.promotionId(), set.step())
+                    .filter(promotion -> set.state() == stateIn(promotion.phase())
+                            && link.promotionWithin(promotion).isEmpty())
+                    .map(promotion -> new Decision(setAllStates(promotion.scope(), set.state()), CommandResult.done(0)))
+                    .orElseGet(PromotionDecisions::stale);
+        }
         MirrorChange.SetTopicStates set = (MirrorChange.SetTopicStates) change;
         return current(set.promotionId(), set.step())
                 .filter(promotion -> set.state() == stateIn(promotion.phase()))
@@ -63,7 +69,9 @@ final class PromotionDecisions {
         if (!MirrorDecisions.isPrefix(scope.name())
                 || link.scopes().stream().noneMatch(scope::overlaps)
                 || (!scope.prefixed()
-                        && image.topic(scope.name()).filter(link::created).isEmpty())) {
+                        && image.topic(scope.name())
+                                .filter(topic -> link.created(topic) || (force && byChange()))
+                                .isEmpty())) {
             return failed(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
                     "the link does not mirror "
@@ -111,8 +119,12 @@ final class PromotionDecisions {
     private Decision cancel(TopicScope scope) {
         List<Promotion> canceled =
                 inProgress().filter(each -> scope.contains(each.scope())).toList();
+        List<MetadataRecord> records = new ArrayList<>();
         for (Promotion each : canceled) {
-            if (each.phase() != Phase.WAITING || hasTopic(each, MirrorState.STOPPING)) {
+            boolean stopping = each.phase() != Phase.WAITING || hasTopic(each, MirrorState.STOPPING);
+            if (stopping && byChange() && !each.forced() && each.phase() != Phase.FINISHING) {
+                records.addAll(setAllStates(each.scope(), MirrorState.MIRRORING));
+            } else if (stopping) {
                 return failed(
                         Errors.POLICY_VIOLATION,
                         "the promotion of " + each.scope().describe()
@@ -121,7 +133,25 @@ final class PromotionDecisions {
         }
         List<Promotion> all = new ArrayList<>(link.promotions());
         all.removeAll(canceled);
-        return changed(link.promoted(), all, canceled.size());
+        records.addAll(changed(link.promoted(), all, 0).records());
+        return new Decision(records, CommandResult.done(canceled.size()));
+    }
+
+    private boolean byChange() {
+        return image.metadataVersion() >= MetadataVersion.PROMOTION_BY_CHANGE;
+    }
+
+    private List<MetadataRecord> setAllStates(TopicScope scope, MirrorState state) {
+        return scope.prefixed()
+                ? List.of(new MetadataRecord.MirrorStatesChanged(link.id(), scope.name(), state))
+                : image.topic(scope.name()).filter(link::mirrors).stream()
+                        .map(topic -> setState(topic, state))
+                        .toList();
+    }
+
+    private static MetadataRecord setState(TopicImage topic, MirrorState state) {
+        return new MetadataRecord.TopicMirrorChanged(
+                topic.id(), topic.mirror().orElseThrow().withState(state));
     }
 
     private boolean mayAdvance(Promotion promotion, Phase to) {
@@ -129,9 +159,7 @@ final class PromotionDecisions {
             case WAITING -> promotion.phase() == Phase.FENCING;
             case FENCING ->
                 promotion.phase() == Phase.WAITING
-                        && inProgress()
-                                .noneMatch(inner -> inner.id() != promotion.id()
-                                        && promotion.scope().contains(inner.scope()));
+                        && link.promotionWithin(promotion).isEmpty();
             case FINISHING -> promotion.phase() != Phase.WAITING && !hasTopic(promotion, MirrorState.MIRRORING);
             case DONE -> promotion.phase() == Phase.FINISHING && !hasTopic(promotion, MirrorState.STOPPING);
         };
@@ -171,20 +199,15 @@ final class PromotionDecisions {
                 .filter(topic ->
                         link.mirrors(topic) && link.promotionOf(topic.name()).equals(Optional.of(promotion)))
                 .filter(topic -> topic.mirror().orElseThrow().state() != set.state())
-                .<MetadataRecord>map(topic -> new MetadataRecord.TopicMirrorChanged(
-                        topic.id(), topic.mirror().orElseThrow().withState(set.state())))
+                .map(topic -> setState(topic, set.state()))
                 .toList();
         return new Decision(records, CommandResult.done(records.size()));
     }
 
     private boolean hasTopic(Promotion promotion, MirrorState state) {
-        Predicate<TopicImage> test =
-                topic -> link.created(topic) && topic.mirror().orElseThrow().state() == state;
-        TopicScope scope = promotion.scope();
-        return (scope.prefixed()
-                        ? image.firstTopicWithShape(scope.name(), test)
-                        : image.topic(scope.name()).filter(test))
-                .isPresent();
+        return image.hasTopicWithShape(
+                promotion.scope(),
+                topic -> link.created(topic) && topic.mirror().orElseThrow().state() == state);
     }
 
     private Stream<Promotion> inProgress() {

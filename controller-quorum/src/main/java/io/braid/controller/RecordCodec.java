@@ -24,6 +24,7 @@ import io.braid.image.MetadataRecord.TopicConfigsChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.MetadataRecord.TopicDeleted;
 import io.braid.image.MetadataRecord.TopicMirrorChanged;
+import io.braid.image.MirrorState;
 import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.TopicImage;
@@ -220,7 +221,17 @@ public final class RecordCodec {
                     25,
                     MetadataRecord.PoolRemoved.class,
                     (out, r) -> out.writeVarint(r.poolId()),
-                    in -> new MetadataRecord.PoolRemoved(in.readVarint()));
+                    in -> new MetadataRecord.PoolRemoved(in.readVarint()))
+            .add(
+                    26,
+                    MetadataRecord.MirrorStatesChanged.class,
+                    (out, r) -> {
+                        out.writeUuid(r.linkId());
+                        out.writeString(r.prefix());
+                        out.writeByte(r.state().id());
+                    },
+                    in -> new MetadataRecord.MirrorStatesChanged(
+                            in.readUuid(), in.readString(), MirrorState.of(in.readByte())));
 
     private RecordCodec() {}
 

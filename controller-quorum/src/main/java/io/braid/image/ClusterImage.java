@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -263,6 +264,21 @@ public final class ClusterImage {
     /** Visits one topic for all that are equal apart from their ids and names, which the action must ignore. */
     public void forEachTopicShape(Consumer<TopicImage> action) {
         topics.forEachShape(action);
+    }
+
+    /** Sums a value over all topics. The function runs once per shape, so it must ignore a topic's id and name. */
+    public long sumOverTopics(ToLongFunction<TopicImage> value) {
+        long[] sum = {0};
+        topics.shapes.forEach(use -> sum[0] += use.topics() * value.applyAsLong(use.shape()));
+        return sum[0];
+    }
+
+    /** Like {@link #firstTopicWithShape}, but returns whether a scope has such a topic. */
+    public boolean hasTopicWithShape(TopicScope scope, Predicate<TopicImage> test) {
+        return (scope.prefixed()
+                        ? firstTopicWithShape(scope.name(), test)
+                        : topic(scope.name()).filter(test))
+                .isPresent();
     }
 
     public Optional<ShardImage> shard(int id) {

@@ -373,6 +373,13 @@ public final class ImageBuilder {
         replace(topic, topic.withMirror(now));
     }
 
+    /** Leaves the index of relocated topics alone, because the partitions of mirrored topics never move. */
+    void setMirrorStates(Uuid linkId, String prefix, MirrorState state) {
+        topics.replaceMirrors(prefix, shape -> shape.mirror()
+                .filter(mirror -> shape.isMirrored() && mirror.linkId().equals(linkId) && mirror.state() != state)
+                .map(mirror -> mirror.withState(state)));
+    }
+
     private TopicImage requireTopic(Uuid id) {
         TopicImage topic = topics.current().get(id);
         require(topic != null, "topic", id);

@@ -4,6 +4,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
  * @param shardsRemoved whether any shard was removed
  * @param brokersChanged the ids of added, changed and removed brokers
  * @param configsChanged whether any non-topic config changed, except for claims on the object store
+ * @param mirrorStatesChanged whether a promotion changed the mirror state of further topics, which {@code topicsChanged} omits
  */
 public record ImageChanges(
         List<TopicImage> topicsCreated,
@@ -26,7 +28,8 @@ public record ImageChanges(
         List<ShardImage> shardsChanged,
         boolean shardsRemoved,
         List<Integer> brokersChanged,
-        boolean configsChanged) {
+        boolean configsChanged,
+        boolean mirrorStatesChanged) {
 
     static ImageChanges between(ClusterImage before, ClusterImage after) {
         TopicTable old = before.topics;
@@ -34,7 +37,13 @@ public record ImageChanges(
         IntStream.Builder created = IntStream.builder();
         IntStream.Builder deleted = IntStream.builder();
         IntStream.Builder changed = IntStream.builder();
-        now.forEachSlotNotIn(old, slot -> {
+        boolean[] mirrorStates = new boolean[1];
+        BiPredicate<TopicPage, TopicPage> hasOtherChanges = (one, other) -> {
+            boolean shared = one.sharesEntriesWith(other);
+            mirrorStates[0] |= shared && !one.equals(other);
+            return !shared;
+        };
+        now.forEachSlotNotIn(old, hasOtherChanges, slot -> {
             int oldSlot = old.slotOf(now, slot);
             if (oldSlot == TopicTable.NO_SLOT) {
                 created.add(slot);
@@ -42,7 +51,7 @@ public record ImageChanges(
                 changed.add(slot);
             }
         });
-        old.forEachSlotNotIn(now, slot -> {
+        old.forEachSlotNotIn(now, hasOtherChanges, slot -> {
             if (now.slotOf(old, slot) == TopicTable.NO_SLOT) {
                 deleted.add(slot);
             }
@@ -60,7 +69,8 @@ public record ImageChanges(
                         && before.pools().stream()
                                 .anyMatch(pool -> after.pool(pool.id()).isEmpty()),
                 changedBrokers(before, after),
-                configs[0]);
+                configs[0],
+                mirrorStates[0]);
     }
 
     private static List<TopicImage> topicsIn(TopicTable table, IntStream.Builder collected) {

@@ -237,6 +237,14 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** The state of all topics with a prefix that a link mirrors changed. Promoted topics are unaffected. */
+    record MirrorStatesChanged(Uuid linkId, String prefix, MirrorState state) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.setMirrorStates(linkId, prefix, state);
+        }
+    }
+
     /** All producer ids below this one are allocated. */
     record ProducerIdsAllocated(long nextProducerId) implements MetadataRecord {
         @Override

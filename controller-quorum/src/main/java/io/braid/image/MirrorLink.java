@@ -103,6 +103,20 @@ public record MirrorLink(
                         each -> each.scope().name().length() + (each.scope().prefixed() ? 0 : 1)));
     }
 
+    /** Returns a promotion in progress that is responsible for some topics within another one. */
+    public Optional<Promotion> promotionWithin(Promotion outer) {
+        return promotions.stream()
+                .filter(inner -> !inner.done()
+                        && inner.id() != outer.id()
+                        && outer.scope().contains(inner.scope()))
+                .findFirst();
+    }
+
+    /** Returns whether this link mirrors the topic, and a promotion has stopped it. */
+    public boolean hasStopped(TopicImage topic) {
+        return mirrors(topic) && !topic.acceptsCopies();
+    }
+
     public Optional<Promotion> promotion(long promotionId) {
         return promotions.stream().filter(each -> each.id() == promotionId).findFirst();
     }

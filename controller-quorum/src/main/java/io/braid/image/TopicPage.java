@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 
 /**
  * Up to {@value #SLOTS} topics, packed into one byte array. Immutable. The array starts with the 16-bit start position
@@ -57,6 +58,25 @@ final class TopicPage {
         byte[] copy = resized(slot & MASK, ID_BYTES + topic.name().length());
         write(topic, copy, start(slot & MASK));
         return new TopicPage(copy, shapesWith(slot, shape), occupied | bit(slot));
+    }
+
+    /**
+     * Returns a copy with new mirror states, which shares the entries of this page.
+     *
+     * @param slots one bit for each occupied slot whose shape the function receives
+     */
+    TopicPage withMirrorStates(int slots, UnaryOperator<TopicImage> newShape) {
+        TopicImage[] copy = shapes.clone();
+        for (int left = slots; left != 0; left &= left - 1) {
+            int at = Integer.numberOfTrailingZeros(left);
+            copy[at] = newShape.apply(copy[at]);
+        }
+        return new TopicPage(bytes, copy, occupied);
+    }
+
+    /** Returns whether the pages differ at most by {@link #withMirrorStates}. Every other change copies the entries. */
+    boolean sharesEntriesWith(TopicPage other) {
+        return bytes == other.bytes;
     }
 
     TopicPage without(int slot) {
@@ -139,7 +159,7 @@ final class TopicPage {
         return (char) CHARS.get(bytes, Character.BYTES * index);
     }
 
-    private static int bit(int slot) {
+    static int bit(int slot) {
         return 1 << (slot & MASK);
     }
 

@@ -28,13 +28,18 @@ final class TopicShapes {
         return now.shape();
     }
 
-    void remove(TopicImage topic) {
+    /** Counts further topics of a shape that is in use, or fewer if {@code topics} is negative. */
+    void count(TopicImage topic, int topics) {
         Use known = uses.get(topic);
-        if (known.topics() == 1) {
+        if (known.topics() + topics == 0) {
             uses.remove(known);
         } else {
-            uses.put(new Use(known.shape(), known.topics() - 1));
+            uses.put(new Use(known.shape(), known.topics() + topics));
         }
+    }
+
+    void remove(TopicImage topic) {
+        count(topic, -1);
     }
 
     HashTrie<TopicImage, Use> done() {

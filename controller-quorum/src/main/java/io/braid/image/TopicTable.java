@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
@@ -180,9 +181,17 @@ final class TopicTable {
      * the cost is proportional to the changes.
      */
     void forEachSlotNotIn(TopicTable other, IntConsumer action) {
+        forEachSlotNotIn(other, (mine, theirs) -> true, action);
+    }
+
+    /** Like {@link #forEachSlotNotIn(TopicTable, IntConsumer)}, but only in the differing pages that pass a test. */
+    void forEachSlotNotIn(TopicTable other, BiPredicate<TopicPage, TopicPage> test, IntConsumer action) {
         pages.forEachDifference(other.pages, index -> {
             TopicPage mine = index < pages.size() ? pages.get(index) : TopicPage.EMPTY;
             TopicPage theirs = index < other.pages.size() ? other.pages.get(index) : TopicPage.EMPTY;
+            if (!test.test(mine, theirs)) {
+                return;
+            }
             for (int slot = index << TopicPage.BITS; slot < (index + 1) << TopicPage.BITS; slot++) {
                 if (mine.has(slot) && !mine.isUnchanged(slot, theirs)) {
                     action.accept(slot);

@@ -1,6 +1,11 @@
 package io.braid.image;
 
 import io.braid.image.TopicTable.FreePages;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Derives a {@link TopicTable} from another. Owned by one thread; unusable after {@link #build}. */
 final class TopicTableBuilder {
@@ -93,6 +98,53 @@ final class TopicTableBuilder {
                 before.free,
                 before.shapes,
                 before.topicBytes - Footprint.of(old) + Footprint.of(now));
+    }
+
+    /**
+     * Replaces the mirror state of the topics with a prefix. The function runs once per shape, and returns empty to keep the
+     * state. A topic costs only one reference in its page.
+     */
+    void replaceMirrors(String prefix, Function<TopicImage, Optional<TopicMirror>> newMirror) {
+        TopicTable before = current();
+        int[] slotsByPage = new int[before.pages.size()];
+        before.order
+                .iterator(before.rank(prefix), before.rank(prefix + Character.MAX_VALUE))
+                .forEachRemaining((int slot) -> slotsByPage[slot >>> TopicPage.BITS] |= TopicPage.bit(slot));
+        IdentityHashMap<TopicImage, Successor> successors = new IdentityHashMap<>();
+        Function<TopicImage, Successor> create = shape -> new Successor(
+                shapes().add(newMirror.apply(shape).map(shape::withMirror).orElse(shape)));
+        UnaryOperator<TopicImage> newShape = shape -> {
+            Successor successor = successors.computeIfAbsent(shape, create);
+            successor.topics++;
+            return successor.shape;
+        };
+        PageArray<TopicPage> pages = before.pages;
+        for (int index = 0; index < slotsByPage.length; index++) {
+            if (slotsByPage[index] != 0) {
+                pages = pages.with(index, pages.get(index).withMirrorStates(slotsByPage[index], newShape), owner);
+            }
+        }
+        long topicBytes = before.topicBytes;
+        for (Map.Entry<TopicImage, Successor> entry : successors.entrySet()) {
+            TopicImage old = entry.getKey();
+            Successor successor = entry.getValue();
+            shapes().count(successor.shape, successor.topics - 1); // adding the shape counted the first topic
+            shapes().count(old, -successor.topics);
+            topicBytes += (long) successor.topics
+                    * (Footprint.of(successor.shape.withIdentity(old.idMsb(), old.idLsb(), old.name()))
+                            - Footprint.of(old));
+        }
+        table = new TopicTable(pages, before.byId, before.byName, before.order, before.free, before.shapes, topicBytes);
+    }
+
+    /** The shape that replaces another one, and the number of topics that have switched to it. */
+    private static final class Successor {
+        final TopicImage shape;
+        int topics;
+
+        Successor(TopicImage shape) {
+            this.shape = shape;
+        }
     }
 
     TopicTable build() {

@@ -142,6 +142,9 @@ class CodecTest {
                                 + "0107017001010203010172" + "00"),
                 Arguments.of(new MetadataRecord.MirrorLinkDeleted(ID), "1600" + ID_HEX + "00"),
                 Arguments.of(new MetadataRecord.TopicMirrorChanged(ID, MIRROR), "1700" + ID_HEX + MIRROR_HEX + "00"),
+                Arguments.of(
+                        new MetadataRecord.MirrorStatesChanged(ID, "p", MirrorState.STOPPING),
+                        "1a00" + ID_HEX + "017002" + "00"),
                 Arguments.of(new MetadataRecord.TopicDeleted(ID), "0a00" + ID_HEX + "00"),
                 Arguments.of(
                         new MetadataRecord.PartitionsAdded(ID, 400, topic.placements()),
@@ -242,6 +245,7 @@ class CodecTest {
                         new MirrorChange.SetFaults(List.of(new MirrorChange.PartitionFault(ID, 1, "f"))),
                         "0600" + "01" + ID_HEX + "020166"),
                 mirror(new MirrorChange.Promote(TopicScope.topic("t"), true), "0700" + "01740001"),
+                mirror(new MirrorChange.SetAllStates(7, 2, MirrorState.PROMOTED), "0b00" + "070203"),
                 mirror(new MirrorChange.CancelPromotion(TopicScope.ALL), "0800" + "0001"),
                 mirror(
                         new MirrorChange.AdvancePromotion(7, 2, Promotion.Phase.DONE, List.of("r")),

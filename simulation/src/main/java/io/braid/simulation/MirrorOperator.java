@@ -30,7 +30,7 @@ final class MirrorOperator {
     private final TopicScope scope;
     private final boolean stopsClientsFirst;
 
-    /** The source's end offsets when the promotion was first requested, by topic. */
+    /** The source's end offsets when the promotion was first requested or last stopped its topics, by topic. */
     private final Map<String, List<Long>> endsAtRequest = new HashMap<>();
 
     private long roundsUntilPromotion;
@@ -120,6 +120,17 @@ final class MirrorOperator {
         } else if (force && chance.percent(40)) {
             source.fail(chance.between(1_000, 8_000));
         }
+        recordEnds();
+    }
+
+    /** Extends the records that an unforced promotion must not lose to those written before its topics stopped. */
+    void onStopping() {
+        if (!force) {
+            recordEnds();
+        }
+    }
+
+    private void recordEnds() {
         names().forEach(name -> source.topic(name)
                 .ifPresent(topic -> endsAtRequest.put(
                         name, topic.partitions.stream().map(SourceLog::end).toList())));

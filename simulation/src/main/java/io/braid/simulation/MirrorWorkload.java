@@ -15,11 +15,14 @@ import io.braid.log.entry.EntryType;
 import io.braid.protocol.records.BatchHeader;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Mirrors the topics of a {@link SimSource}, which a {@link MirrorOperator} promotes. Consumers read the copies, and
@@ -35,6 +38,7 @@ final class MirrorWorkload implements Workload {
     private final SimCluster cluster;
     private final SimSource source;
     private final MirrorOperator operator;
+    private final Set<Uuid> promoted = new HashSet<>();
 
     /** With all features, only half of the runs have a link, because its events leave fewer for the other features. */
     private final boolean active;
@@ -163,6 +167,17 @@ final class MirrorWorkload implements Workload {
             onPromoted(
                     topic,
                     operator.link(image).orElseThrow().promotionOf(topic.name()).orElseThrow());
+        } else if (record instanceof MetadataRecord.MirrorStatesChanged changed) {
+            ClusterImage image = cluster.oracle.newestImage();
+            MirrorLink link = operator.link(image).orElseThrow();
+            if (changed.state() == MirrorState.STOPPING) {
+                operator.onStopping();
+            }
+            for (TopicImage topic : image.topicsWithPrefix(changed.prefix())) {
+                if (changed.state() == MirrorState.PROMOTED && link.created(topic) && !promoted.contains(topic.id())) {
+                    onPromoted(topic, link.promotionOf(topic.name()).orElseThrow());
+                }
+            }
         }
     }
 
@@ -177,6 +192,7 @@ final class MirrorWorkload implements Workload {
     }
 
     private void onPromoted(TopicImage topic, Promotion promotion) {
+        promoted.add(topic.id());
         cluster.tally.count(promotion.forced() ? "topics promoted by force" : "topics promoted");
         boolean exact = !promotion.forced() && !source.damaged(topic.name());
         if (exact && topic.partitionCount() < operator.partitionsAtRequest(topic.name())) {

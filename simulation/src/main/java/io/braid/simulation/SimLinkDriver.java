@@ -9,6 +9,7 @@ import io.braid.broker.mirror.promote.Promoter;
 import io.braid.broker.mirror.promote.PromotionCalls;
 import io.braid.broker.mirror.sync.OffsetRules;
 import io.braid.broker.mirror.sync.SourceOffset;
+import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.broker.mirror.sync.TopicDiscovery;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse;
@@ -24,8 +25,12 @@ import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +40,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,6 +51,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimLinkDriver implements PromotionCalls {
     private static final long TIMEOUT_MS = 2_500;
     private static final long ROUND_MS = 600;
+    private static final long QUIET_MS = 400;
 
     /** Small enough that a promotion has several pages. */
     private static final int PAGE_SIZE = 3;
@@ -61,6 +68,9 @@ final class SimLinkDriver implements PromotionCalls {
 
     /** The offsets that the last round copied without clamping them to the end. */
     private List<Committed> synced = List.of();
+
+    /** The state of the source's partitions at the last call of {@link #sourceChanges}. */
+    private Map<TopicPartition, List<?>> watched = Map.of();
 
     private boolean inRound;
     private long nextRoundMs;
@@ -101,7 +111,7 @@ final class SimLinkDriver implements PromotionCalls {
         for (Promotion promotion : link.promotions()) {
             if (!promotion.done()) {
                 promoters
-                        .computeIfAbsent(promotion.id(), id -> new Promoter(linkId, id, this, PAGE_SIZE))
+                        .computeIfAbsent(promotion.id(), id -> new Promoter(linkId, id, this, QUIET_MS, PAGE_SIZE))
                         .poll(image, broker.clock.nowMs());
             }
         }
@@ -179,18 +189,71 @@ final class SimLinkDriver implements PromotionCalls {
     }
 
     @Override
-    public CompletableFuture<Void> discover() {
+    public CompletableFuture<List<SyncNote>> discover() {
         return waking(askSource(
                         () -> SimSource.NAMES.stream().map(source::describe).toList())
                 .thenCompose(topics -> all(discovery.plan(broker.session().image(), link(), topics, note -> {}).stream()
                         .map(step -> submit(step.command()))))
-                .thenAccept(results -> {
+                .thenApply(results -> {
                     if (results.stream()
                             .anyMatch(result ->
                                     !result.ok() || !result.items().stream().allMatch(item -> item.ok()))) {
                         throw unavailable();
                     }
+                    return List.<SyncNote>of();
                 }));
+    }
+
+    /** Models a feed for a recent source, by comparing its logs with those of the previous call. */
+    @Override
+    public CompletableFuture<Optional<List<TopicPartition>>> sourceChanges(Promotion promotion, boolean restart) {
+        if (!source.recent()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return waking(askSource(this::sourceState).thenApply(now -> {
+            Map<TopicPartition, List<?>> before = restart ? now : watched;
+            watched = now;
+            return Optional.of(Stream.concat(now.keySet().stream(), before.keySet().stream())
+                    .filter(one -> !Objects.equals(now.get(one), before.get(one)))
+                    .toList());
+        }));
+    }
+
+    private Map<TopicPartition, List<?>> sourceState() {
+        Map<TopicPartition, List<?>> state = new LinkedHashMap<>();
+        for (String name : SimSource.NAMES) {
+            for (int index = 0; index < source.describe(name).partitionCount(); index++) {
+                SourceLog log = source.log(name, index).orElseThrow();
+                state.put(
+                        new TopicPartition(name, index),
+                        List.of(source.describe(name).id(), log.leaderEpoch(), log.end()));
+            }
+        }
+        return state;
+    }
+
+    /** Returns as few partitions as the contract allows. */
+    @Override
+    public CompletableFuture<Optional<List<TopicPartition>>> unsettled(
+            ClusterImage image, TopicScope scope, boolean confirm) {
+        List<PromotionCalls.Partition> partitions = image.topicsAfter(scope, "").stream()
+                .filter(TopicImage::isMirrored)
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                        .mapToObj(index -> new PromotionCalls.Partition(topic, index)))
+                .toList();
+        return waking(copyEnds(image, partitions, false).thenApply(copies -> {
+            List<TopicPartition> unsettled = new ArrayList<>();
+            for (int i = 0; i < partitions.size(); i++) {
+                CopyEnd copy = copies.get(i);
+                PromotionCalls.Partition one = partitions.get(i);
+                if (copy.openTransactions() > 0
+                        || !copy.fault().isEmpty()
+                        || (confirm && !sourceEnd(one, copy).equals(new SourceEnd(copy.endOffset(), false)))) {
+                    unsettled.add(new TopicPartition(one.topic().name(), one.index()));
+                }
+            }
+            return Optional.of(unsettled);
+        }));
     }
 
     @Override
@@ -247,7 +310,7 @@ final class SimLinkDriver implements PromotionCalls {
     }
 
     @Override
-    public CompletableFuture<List<String>> finishOffsets(Predicate<String> topics) {
+    public CompletableFuture<List<SyncNote>> finishOffsets(Predicate<String> topics) {
         return copyOffsets(topics, true).thenApply(done -> List.of());
     }
 

@@ -90,7 +90,8 @@ final class BrokerMetrics {
                     now.copiedRecords(),
                     now.copiedBytes(),
                     !now.sourceError().isEmpty(),
-                    link.paused());
+                    link.paused(),
+                    handlers.mirroring().syncFails(link));
             metrics.mirrors().report(link.name(), values);
         }
     }

@@ -51,8 +51,8 @@ final class TopicRetention implements RetentionPolicy {
             return this;
         }
         ImageChanges changed = later.changesSince(image);
-        if (changed.configsChanged()) {
-            return new TopicRetention(later, settings); // prefix rules and broker defaults apply to any topic
+        if (changed.configsChanged() || changed.mirrorStatesChanged()) {
+            return new TopicRetention(later, settings); // rules, broker defaults and promotions apply to any topic
         }
         List<Change> all = new ArrayList<>(changes);
         for (TopicImage topic : changed.topicsChanged()) {

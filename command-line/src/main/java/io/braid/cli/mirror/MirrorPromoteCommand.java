@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
         name = "promote",
         description = {
             "Make mirrored topics writable. Stop their producers and consumers at the source first.",
-            "Waits until the copies have all records and no open transaction, and syncs the group offsets once more."
-                    + " The promotion continues if this command ends."
+            "Waits until this cluster has all topics, records and group offsets, no transaction is open, and no producer"
+                    + " has written for mirror.promotion.quiet.ms. The promotion continues if this command ends."
         },
         sortOptions = false)
 final class MirrorPromoteCommand implements Callable<Integer> {
@@ -43,8 +43,8 @@ final class MirrorPromoteCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Do not wait for the source, because it is lost. Aborts open transactions, and reports the"
-                    + " records that may be missing.")
+            description = "Do not wait, because the source is lost or you accept a gap. Aborts open transactions, and"
+                    + " reports the topics, records and offsets that may be missing.")
     private boolean force;
 
     @Option(names = "--cancel", description = "Cancel the promotions of these topics that are still waiting.")
@@ -108,6 +108,7 @@ final class MirrorPromoteCommand implements Callable<Integer> {
 
     private int promote(OperatorClient client, String link, TopicScope scope) throws IOException, InterruptedException {
         if (promotionId == 0) {
+            StatusLines.driver(client.mirror(link, 0)).notes().forEach(note -> console.error(StatusLines.text(note)));
             promotionId = TargetOptions.alter(console, client, AlterMirrorRequest.promote(link, scope, force))
                     .promotionId();
         }

@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description = "Show a link's lag, its stopped and lagging partitions, and the items that it cannot copy.",
+        description = {
+            "Show a link's lag, its stopped and lagging partitions, and the items that it cannot copy.",
+            "Exits with 0 only if this cluster has all topics, records and group offsets that the link has seen at the source."
+        },
         sortOptions = false)
 final class MirrorStatusCommand implements Callable<Integer> {
 
@@ -47,6 +50,10 @@ final class MirrorStatusCommand implements Callable<Integer> {
                 console.line(Json.of(StatusLines.document(status)));
             } else {
                 StatusLines.lines(status, System.currentTimeMillis()).forEach(console::line);
+            }
+            if (!status.problems().isEmpty()) {
+                console.error("the copy is incomplete: " + String.join("; ", status.problems()));
+                return ExitCode.FAILED;
             }
             return ExitCode.DONE;
         });

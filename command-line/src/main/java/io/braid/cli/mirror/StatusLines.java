@@ -56,19 +56,22 @@ final class StatusLines {
         Map<String, Object> fields = summary(link);
         fields.putAll(details(link));
         fields.putAll(Fields.of(
-                "topics-synced-ms", known(driver.topicsSyncedMs()),
-                "offsets-synced-ms", known(driver.offsetsSyncedMs()),
-                "errors", link.activity().errors(),
+                "topics-synced-ms",
+                known(driver.topicsSyncedMs()),
+                "offsets-synced-ms",
+                known(driver.offsetsSyncedMs()),
+                "errors",
+                link.activity().errors(),
+                "problems",
+                link.problems(),
                 "promotions",
-                        link.promotions().stream()
-                                .map(each -> fields(link, each))
-                                .toList(),
+                link.promotions().stream().map(each -> fields(link, each)).toList(),
                 "partition-states",
-                        link.activity().partitions().stream()
-                                .map(StatusLines::document)
-                                .toList(),
-                "notes", driver.notes().stream().map(StatusLines::fields).toList(),
-                "omitted-notes", driver.omittedNotes()));
+                link.activity().partitions().stream().map(StatusLines::document).toList(),
+                "notes",
+                driver.notes().stream().map(StatusLines::fields).toList(),
+                "omitted-notes",
+                driver.omittedNotes()));
         return fields;
     }
 
@@ -92,7 +95,7 @@ final class StatusLines {
             }
         }
         for (Note note : driver.notes()) {
-            lines.add("  note: " + (note.kind() + " " + note.subject()).strip() + ": " + note.message());
+            lines.add("  " + text(note));
             if (!note.command().isEmpty()) {
                 lines.add("    " + note.command());
             }
@@ -101,6 +104,10 @@ final class StatusLines {
             lines.add("  " + driver.omittedNotes() + " more notes; braid mirror plan prints all of them");
         }
         return lines;
+    }
+
+    static String text(Note note) {
+        return "note: " + (note.kind() + " " + note.subject()).strip() + ": " + note.message();
     }
 
     /** Describes a promotion in one line. */
@@ -158,7 +165,7 @@ final class StatusLines {
         return Fields.text(flat);
     }
 
-    private static Driver driver(MirrorStatus link) {
+    static Driver driver(MirrorStatus link) {
         return link.activity().driver().orElse(Driver.SILENT);
     }
 

@@ -96,10 +96,12 @@ class MirrorCommandsTest {
 
         mirror("alter shop --rate unlimited");
         mirror("pause shop");
-        assertThat(mirror("status shop --json"))
+        assertThat(run(target, "mirror status shop").code()).isEqualTo(ExitCode.FAILED);
+        assertThat(run(target, "mirror status shop --json").out())
                 .contains("\"state\":\"paused\"", "\"bytes-per-second-limit\":null")
                 .doesNotContain("hidden");
-        assertThat(mirror("status shop")).startsWith("link=shop state=paused from=" + source.bootstrap());
+        assertThat(run(target, "mirror status shop").out())
+                .startsWith("link=shop state=paused from=" + source.bootstrap());
         assertThat(run(target, "mirror delete shop --dry-run").err()).contains("still has read-only topics");
 
         run(target, "topics delete shop.orders");

@@ -508,7 +508,8 @@ public final class NodeKeys {
                     ReplicationKeys.LAG_TIME_MAX_MS,
                     ReplicationKeys.CATCH_UP_BYTES_PER_SECOND,
                     ReplicationKeys.FOLLOWER_THROTTLED_RATE,
-                    ReplicationKeys.MOVE_MAX_CONCURRENT)
+                    ReplicationKeys.MOVE_MAX_CONCURRENT,
+                    ReplicationKeys.PROMOTION_QUIET_MS)
             .section(
                     "Balancer",
                     "See [balancing](../guides/balancing.md). Set these keys on the controllers, or dynamically for all brokers.",

@@ -57,5 +57,12 @@ public final class ReplicationKeys {
                             + " follower.replication.throttled.replicas names it. Values below 65536 count as 65536.")
             .atRunTime();
 
+    public static final ConfigKey<Integer> PROMOTION_QUIET_MS = key(
+            "mirror.promotion.quiet.ms",
+            integer(0, 3_600_000),
+            "5000",
+            "ms",
+            "The time for which no producer may write to a promotion's topics at the source before they become writable here.");
+
     private ReplicationKeys() {}
 }

@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Stores a group's offsets from the source of a mirror link. A copy replaces only an earlier copy: it never replaces a
+ * Stores a group's offsets from the source of a mirror link. A copy replaces or deletes only an earlier copy: it never replaces a
  * commit made on this cluster, and never changes a group that has members. An unchanged copy writes no record.
  */
 final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
@@ -43,29 +43,54 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
 
     /** Copies as many offsets as possible, and returns the most urgent outcome. */
     private Result copy(DecisionContext context, OffsetLookup lookup) {
-        if (context.group(groupId())
+        boolean inUse = context.group(groupId())
                 .filter(group -> !group.isEmpty() || group.hasPendingMembers() || group.usesQueues())
-                .isPresent()) {
-            return new Result(Outcome.HAS_MEMBERS, "");
-        }
+                .isPresent();
         CommitAdmission admission = new CommitAdmission(context, groupId(), "");
         Result result = Result.COPIED;
         for (CopyOffsetsRequest.Offset offset : request().offsets()) {
             TopicImage topic = context.image().topic(offset.topicId()).orElse(null);
-            if (topic != null && offset.partition() < topic.partitionCount() && accepts.test(context.image(), topic)) {
-                result = result.or(new Result(copy(context, lookup, admission, topic, offset), topic.name()));
+            if (topic == null || offset.partition() >= topic.partitionCount()) {
+                continue;
             }
+            Outcome outcome;
+            if (!accepts.test(context.image(), topic)) {
+                outcome = topic.isMirrored() ? Outcome.RETRY : Outcome.COPIED;
+            } else if (!lookup.knows(committed(context, topic), offset.partition())) {
+                outcome = Outcome.RETRY; // the offset moved to the store during the lookup
+            } else {
+                CommittedOffset current = lookup.current(committed(context, topic), offset.partition());
+                outcome = inUse ? compare(current, offset) : copy(context, current, admission, topic, offset);
+            }
+            result = result.or(new Result(outcome, topic.name()));
         }
         return result;
     }
 
+    /** A group that already runs here lacks nothing if it has reached the source's offset. */
+    private static Outcome compare(CommittedOffset current, CopyOffsetsRequest.Offset offset) {
+        boolean reached = offset.offset() == CopyOffsetsRequest.Offset.DELETED
+                || (current != null
+                        && (current.isCopied()
+                                ? current.offset() == offset.offset()
+                                : current.offset() >= offset.offset()));
+        return reached ? Outcome.COPIED : Outcome.HAS_MEMBERS;
+    }
+
     private Outcome copy(
             DecisionContext context,
-            OffsetLookup lookup,
+            CommittedOffset current,
             CommitAdmission admission,
             TopicImage topic,
             CopyOffsetsRequest.Offset offset) {
         int partition = offset.partition();
+        if (offset.offset() == CopyOffsetsRequest.Offset.DELETED) {
+            if (current != null && current.isCopied()) {
+                context.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));
+                context.state().addedPartitions().forget(context, groupId(), topic.id());
+            }
+            return Outcome.COPIED;
+        }
         if (context.state().pending().has(groupId(), topic.name(), topic.id(), partition)) {
             return Outcome.COMMITTED_HERE;
         }
@@ -73,11 +98,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
         boolean tooLarge = config.isMetadataTooLarge(offset.metadata());
         String metadata = tooLarge ? "" : offset.metadata();
         Outcome copied = tooLarge ? Outcome.METADATA_TOO_LARGE : Outcome.COPIED;
-        TopicOffsets committed = committed(context, topic);
-        if (!lookup.knows(committed, partition)) {
-            return Outcome.RETRY; // the offset moved to the store during the lookup
-        }
-        CommittedOffset current = lookup.current(committed, partition);
+
         if (current != null) {
             if (!current.isCopied()) {
                 return current.offset() >= offset.offset() ? Outcome.COPIED : Outcome.COMMITTED_HERE;

@@ -87,6 +87,9 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         } else if (record instanceof OffsetRemoved removed) {
             resumePoints.onOffsetChanged(
                     removed.groupId(), removed.topic(), removed.topicId(), removed.partition(), "");
+            if (journal.isOpen()) {
+                journal.add(new Change(removed.groupId(), removed.topic(), removed.partition()));
+            }
             GroupOffsets entry = offsets.get(removed.groupId());
             if (entry != null) {
                 long before = entry.bytes();

@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.group.GroupCoordinator;
@@ -15,6 +16,7 @@ import io.braid.broker.mirror.driver.Activities;
 import io.braid.broker.mirror.driver.CopyEnds;
 import io.braid.broker.mirror.driver.Drivers;
 import io.braid.broker.mirror.driver.LedCopies;
+import io.braid.broker.mirror.driver.UnsettledCopies;
 import io.braid.broker.mirror.fetch.FetchLimits;
 import io.braid.broker.mirror.fetch.Fetchers;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
@@ -68,6 +70,7 @@ public final class Mirroring implements AutoCloseable {
     private final Node node;
     private final LinkSyncs syncs;
     private final CopyEnds copyEnds;
+    private final UnsettledCopies unsettled;
     private final Activities activities;
     private final Drivers drivers;
     private final Fetchers fetchers;
@@ -88,6 +91,8 @@ public final class Mirroring implements AutoCloseable {
         copyEnds =
                 new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
         syncs = syncs(node, copyEnds, settings);
+        unsettled =
+                new UnsettledCopies(node.id(), node.metadata(), fetchers, new ShardCopies(node.shards()), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         drivers = new Drivers(new Drivers.Node(
                 node.id(),
@@ -95,6 +100,8 @@ public final class Mirroring implements AutoCloseable {
                 link -> syncs.start(link, BraidCatalog::new, node.logins()),
                 node.logins(),
                 copyEnds,
+                unsettled,
+                node.config().values().get(ReplicationKeys.PROMOTION_QUIET_MS),
                 activities));
     }
 
@@ -142,6 +149,7 @@ public final class Mirroring implements AutoCloseable {
     public void addTo(PeerHandlers handlers) {
         syncs.addTo(handlers);
         copyEnds.addTo(handlers);
+        unsettled.addTo(handlers);
         activities.addTo(handlers);
     }
 
@@ -154,6 +162,11 @@ public final class Mirroring implements AutoCloseable {
     /** Returns the state of this broker's fetcher for a link. */
     public LinkProgress progress(MirrorLink link) {
         return fetchers.progress(link);
+    }
+
+    /** Returns whether this broker drives a link, and cannot copy some of its topics or group offsets. */
+    public boolean syncFails(MirrorLink link) {
+        return !drivers.activity(link).errors().isEmpty();
     }
 
     /** Returns this broker's part of a link's status. */

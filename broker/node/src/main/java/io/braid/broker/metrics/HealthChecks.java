@@ -355,6 +355,16 @@ public final class HealthChecks {
                             "find the cause with braid mirror status " + link);
                 }
             }
+            for (Meter incomplete : meters.all(Metric.MIRROR_INCOMPLETE)) {
+                String link = incomplete.getId().getTag("link");
+                if (MeterValues.value(incomplete) > 0) {
+                    report(
+                            Alert.MIRROR_INCOMPLETE,
+                            "link " + link,
+                            broker + " cannot copy some of the source's topics, group offsets or new records",
+                            "find the reason and the fix with braid mirror status " + link);
+                }
+            }
             for (Meter stopped : meters.all(Metric.MIRROR_STOPPED)) {
                 String link = stopped.getId().getTag("link");
                 if (MeterValues.value(stopped) > 0) {

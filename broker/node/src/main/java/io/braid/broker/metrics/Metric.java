@@ -308,6 +308,12 @@ enum Metric {
             "partitions",
             "The number of partitions that this broker leads and that a fault has stopped.",
             "link"),
+    MIRROR_INCOMPLETE(
+            "braid.mirror.incomplete",
+            Kind.GAUGE,
+            "",
+            "1 if this broker cannot copy some of the source's topics, group offsets or new records, otherwise 0.",
+            "link"),
     MIRROR_FAILING(
             "braid.mirror.failing.partitions",
             Kind.GAUGE,

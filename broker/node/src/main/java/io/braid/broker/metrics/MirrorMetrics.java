@@ -23,7 +23,12 @@ public final class MirrorMetrics {
             long copiedRecords,
             long copiedBytes,
             boolean unreachable,
-            boolean paused) {}
+            boolean paused,
+            boolean syncFails) {
+        boolean incomplete() {
+            return syncFails || unreachable || failingPartitions > 0 || (paused && lagRecords > 0);
+        }
+    }
 
     /** The meters of one link. */
     private final class Link {
@@ -42,6 +47,7 @@ public final class MirrorMetrics {
                     register(Metric.MIRROR_FAILING, Values::failingPartitions),
                     register(Metric.MIRROR_UNREACHABLE, now -> now.unreachable() ? 1 : 0),
                     register(Metric.MIRROR_PAUSED, now -> now.paused() ? 1 : 0),
+                    register(Metric.MIRROR_INCOMPLETE, now -> now.incomplete() ? 1 : 0),
                     register(Metric.MIRROR_RECORDS, Values::copiedRecords),
                     register(Metric.MIRROR_BYTES, Values::copiedBytes));
         }

@@ -114,6 +114,7 @@ class HealthChecksTest {
             case "BraidRecordsOnlyInBackup" -> meters.gauge(Metric.BACKUP_LOSS_HOLDS, () -> 1);
             case "BraidRetentionPaused" -> meters.gauge(Metric.RETENTION_PAUSED, () -> 1);
             case "BraidMirrorLags" -> meters.gauge(Metric.MIRROR_LAG_SECONDS, () -> 301, "east");
+            case "BraidMirrorIncomplete" -> meters.gauge(Metric.MIRROR_INCOMPLETE, () -> 1, "east");
             case "BraidMirrorStopped" -> meters.gauge(Metric.MIRROR_STOPPED, () -> 1, "east");
             case "BraidInternalErrors" ->
                 new RequestMetrics(meters).onError(ApiKeys.FETCH, Errors.UNKNOWN_SERVER_ERROR);

@@ -46,7 +46,7 @@ class MetricsPageTest {
         metrics.archive().intervals(1, 1);
         metrics.archive().checked(1, 1, true);
         metrics.archive().report(new ArchiveMetrics.Led(1, 1, 1, 1, 1, 1, 1, 1), 1, 1, 1);
-        metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false));
+        metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false, false));
         var produce = ApiCatalog.builder()
                 .kafka(ApiKeys.PRODUCE)
                 .build()

@@ -354,6 +354,18 @@ class MirrorClusterTest {
     }
 
     @Test
+    void largePromotionResumesCopyingForAProducer() throws Exception {
+        clusters.createAtSource("m.large", 2_100, Map.of());
+        long promotion = promote("m.large", false);
+        Waits.await("the topic stops").until(() -> clusters.status().topics().stopping() > 0);
+
+        List<Stored> written = clusters.write("m.large", 3, "late");
+
+        assertThat(clusters.awaitPromotion(promotion)).isEmpty();
+        clusters.awaitRecords("m.large", written);
+    }
+
+    @Test
     @Order(LATE)
     void copyingResumesAfterTheDriverAndAShardLeaderStop() throws Exception {
         List<Stored> written = clusters.write("m.failover", 3, "before");

@@ -43,7 +43,9 @@ abstract class MirrorFixture {
     /** A subclass that needs other settings hides this method. */
     @BeforeAll
     static void startNodes(@TempDir Path data) throws Exception {
-        use(TestNode.start(data.resolve("source")), TestNode.start(data.resolve("target")));
+        use(
+                TestNode.start(data.resolve("source")),
+                TestNode.start(data.resolve("target"), "mirror.promotion.quiet.ms", "0"));
     }
 
     static void use(TestNode from, TestNode to) throws Exception {

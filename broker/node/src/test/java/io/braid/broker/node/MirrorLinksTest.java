@@ -221,7 +221,7 @@ class MirrorLinksTest extends MirrorFixture {
                 .driver()
                 .filter(driver -> driver.omittedNotes() == 1)
                 .isPresent());
-        assertThat(promote("noted", false)).hasSize(Limits.MAX_REPORT_LINES).endsWith("further lines are omitted");
+        assertThat(promote("noted", true)).hasSize(Limits.MAX_REPORT_LINES).endsWith("further lines are omitted");
     }
 
     @Test

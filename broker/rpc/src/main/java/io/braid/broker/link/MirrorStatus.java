@@ -4,6 +4,7 @@ import io.braid.controller.MirrorCodecs;
 import io.braid.image.Promotion;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,6 +62,34 @@ public record MirrorStatus(
 
     public Optional<Promotion> promotion(long id) {
         return promotions.stream().filter(promotion -> promotion.id() == id).findFirst();
+    }
+
+    /** Returns the reasons why this cluster may lack something that the source has; none for a complete copy. */
+    public List<String> problems() {
+        if (state == State.PROMOTED) {
+            return List.of();
+        }
+        MirrorActivity.Totals totals = activity.totals();
+        MirrorActivity.Driver synced = activity.driver().orElse(MirrorActivity.Driver.SILENT);
+        List<String> problems = new ArrayList<>(activity.errors());
+        if (state == State.PAUSED) {
+            problems.add("the link is paused");
+        }
+        if (totals.stoppedPartitions() > 0) {
+            problems.add("stopped partitions: " + totals.stoppedPartitions());
+        }
+        if (totals.failingPartitions() > 0) {
+            problems.add("failing partitions: " + totals.failingPartitions());
+        }
+        if (totals.lagRecords() > 0) {
+            problems.add("records that are not copied yet: " + totals.lagRecords());
+        } else if (!totals.complete() || totals.lagMs() > 0 || topics.stopping() > 0) {
+            problems.add("the lag of some partitions is unknown");
+        }
+        if (synced.topicsSyncedMs() < 0 || synced.offsetsSyncedMs() < 0) {
+            problems.add("the topics and group offsets have not been synced yet");
+        }
+        return problems;
     }
 
     public void write(ByteWriter out) {

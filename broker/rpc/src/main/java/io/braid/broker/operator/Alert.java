@@ -33,6 +33,7 @@ public enum Alert {
     OFFSETS_DISK_LOW("BraidOffsetsDiskLow", false),
     MIRROR_LAGS("BraidMirrorLags", false),
     MIRROR_STOPPED("BraidMirrorStopped", true),
+    MIRROR_INCOMPLETE("BraidMirrorIncomplete", true),
     OBJECT_STORE_FAILS("BraidObjectStoreFails", false),
     OBJECT_STORE_FENCED("BraidObjectStoreFenced", true),
     ARCHIVE_DAMAGED("BraidArchiveDamaged", true),

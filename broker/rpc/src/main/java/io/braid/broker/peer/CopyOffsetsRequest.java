@@ -27,7 +27,10 @@ public final class CopyOffsetsRequest extends ReplicationMessage {
     }
 
     /** An offset that lies within the copy of a partition, with the topic's local id. */
-    public record Offset(Uuid topicId, int partition, long offset, String metadata) {}
+    public record Offset(Uuid topicId, int partition, long offset, String metadata) {
+        /** Deletes a copied offset that the source no longer has. Requires {@code metadata.version} 15. */
+        public static final long DELETED = -1;
+    }
 
     public CopyOffsetsRequest() {
         super(ReplicationApis.COPY_OFFSETS);

@@ -25,6 +25,8 @@ public final class ReplicationApis {
     public static final short CLIENT_NOTICE = 10_028;
     public static final short MIRROR_ACTIVITY = 10_048;
     public static final short COPY_ENDS = 10_049;
+    public static final short UNSETTLED_COPIES = 10_170;
+    public static final short LINK_OFFSETS = 10_171;
     public static final short EMPTY_TOPICS = 10_029;
     public static final short CLIENT_LINK = 10_030;
     public static final short STORED_BYTES = 10_031;
@@ -62,6 +64,9 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(
                         MIRROR_ACTIVITY, "MirrorActivity", MirrorActivityRequest::new, MirrorActivityResponse::new)
                 .vendorInAnyOrder(COPY_ENDS, "CopyEnds", CopyEndsRequest::new, CopyEndsResponse::new)
+                .vendorInAnyOrder(
+                        UNSETTLED_COPIES, "UnsettledCopies", UnsettledCopiesRequest::new, UnsettledCopiesResponse::new)
+                .vendorInAnyOrder(LINK_OFFSETS, "LinkOffsets", LinkOffsetsRequest::new, LinkOffsetsResponse::new)
                 .vendorInAnyOrder(LED_QUEUES, "LedQueues", LedQueuesRequest::new, LedQueuesResponse::new)
                 .vendorInAnyOrder(DEAD_LETTERS, "DeadLetters", DeadLetterRequest::new, DeadLetterResponse::new)
                 .vendorInAnyOrder(BACKUP_STEP, "BackupStep", BackupStepRequest::new, BackupStepResponse::new)

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -83,7 +84,14 @@ final class MessageSamples {
         } else if (value instanceof byte[] bytes) {
             values.add(path + "=" + HexFormat.of().formatHex(bytes));
         } else if (Stream.of(
-                        Number.class, Boolean.class, String.class, Enum.class, Uuid.class, RangeSet.class, BitSet.class)
+                        Number.class,
+                        Boolean.class,
+                        String.class,
+                        Enum.class,
+                        TopicPartition.class,
+                        Uuid.class,
+                        RangeSet.class,
+                        BitSet.class)
                 .anyMatch(type -> type.isInstance(value))) {
             values.add(path + "=" + value.toString().replace(" ", ""));
         }
@@ -131,6 +139,7 @@ final class MessageSamples {
             case "long", "Long" -> 5_000_000_000L + next;
             case "String" -> "s" + next;
             case "Uuid" -> new Uuid(1, next);
+            case "TopicPartition" -> new TopicPartition("s" + next, next);
             case "byte[]" -> bytes;
             case "ByteBuffer" -> ByteBuffer.wrap(bytes);
             case "BitSet" -> BitSet.valueOf(bytes);

@@ -86,6 +86,7 @@ public final class MirrorRoutes {
         out.writeNumberField("copiedRecords", totals.copiedRecords());
         out.writeNumberField("copiedBytes", totals.copiedBytes());
         strings(out, "errors", link.activity().errors());
+        strings(out, "problems", link.problems());
     }
 
     private static void writeDetails(JsonGenerator out, MirrorStatus link) throws IOException {

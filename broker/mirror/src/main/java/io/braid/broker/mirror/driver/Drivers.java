@@ -38,6 +38,7 @@ public final class Drivers implements AutoCloseable {
      * The parts of the broker that drivers use.
      *
      * @param syncs starts the synchronization of a link
+     * @param quietMs {@code mirror.promotion.quiet.ms}
      */
     public record Node(
             int nodeId,
@@ -45,6 +46,8 @@ public final class Drivers implements AutoCloseable {
             Function<MirrorLink, LinkSync> syncs,
             PermittedLogins logins,
             CopyEnds copyEnds,
+            UnsettledCopies unsettled,
+            long quietMs,
             Activities activities) {}
 
     private final Node node;

@@ -13,12 +13,14 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
+import io.braid.image.TopicScope;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +61,8 @@ final class LinkDriver implements AutoCloseable {
         Map<Long, String> obstacles = new TreeMap<>();
         for (Promotion promotion : link.promotions()) {
             if (!promotion.done()) {
-                Promoter promoter =
-                        promoters.computeIfAbsent(promotion.id(), id -> new Promoter(link.id(), id, new Calls()));
+                Promoter promoter = promoters.computeIfAbsent(
+                        promotion.id(), id -> new Promoter(link.id(), id, new Calls(), node.quietMs()));
                 promoter.poll(image, nowMs);
                 obstacles.put(promotion.id(), promoter.waitingFor());
             }
@@ -91,7 +93,7 @@ final class LinkDriver implements AutoCloseable {
                 .toList();
         return new MirrorActivity(
                 MirrorActivity.IDLE.totals(),
-                status.error().isEmpty() ? List.of() : List.of(status.error()),
+                status.problems(),
                 List.of(),
                 Optional.of(new MirrorActivity.Driver(
                         status.topicsSyncedMs(), status.offsetsSyncedMs(), notes, status.omittedNotes(), waitingFor)));
@@ -116,7 +118,7 @@ final class LinkDriver implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Void> discover() {
+        public CompletableFuture<List<SyncNote>> discover() {
             return waking(sync.discover());
         }
 
@@ -128,14 +130,28 @@ final class LinkDriver implements AutoCloseable {
 
         @Override
         public CompletableFuture<List<SourceEnd>> sourceEnds(List<Partition> partitions, List<CopyEnd> copies) {
-            sourceEnds = Optional.of(sourceEnds.orElseGet(() -> new SourceEnds(node.logins())));
-            return waking(sourceEnds.get().read(link, partitions, copies));
+            return waking(source().read(link, partitions, copies));
         }
 
         @Override
-        public CompletableFuture<List<String>> finishOffsets(Predicate<String> topics) {
-            return waking(sync.finishOffsets(topics)
-                    .thenApply(notes -> notes.stream().map(SyncNote::text).toList()));
+        public CompletableFuture<Optional<List<TopicPartition>>> sourceChanges(Promotion promotion, boolean restart) {
+            return waking(source().changes(link, promotion, restart));
+        }
+
+        @Override
+        public CompletableFuture<Optional<List<TopicPartition>>> unsettled(
+                ClusterImage image, TopicScope scope, boolean confirm) {
+            return waking(node.unsettled().gather(link, image, scope, confirm));
+        }
+
+        private SourceEnds source() {
+            sourceEnds = Optional.of(sourceEnds.orElseGet(() -> new SourceEnds(node.logins())));
+            return sourceEnds.get();
+        }
+
+        @Override
+        public CompletableFuture<List<SyncNote>> finishOffsets(Predicate<String> topics) {
+            return waking(sync.finishOffsets(topics));
         }
 
         @Override

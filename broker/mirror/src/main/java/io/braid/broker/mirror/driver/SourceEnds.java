@@ -5,8 +5,10 @@ import io.braid.broker.mirror.promote.PromotionCalls;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
 import io.braid.broker.mirror.source.PermittedLogins;
+import io.braid.broker.mirror.standby.SourceWatch;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
+import io.braid.image.Promotion;
 import io.braid.image.TopicImage;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
@@ -21,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -43,6 +46,32 @@ final class SourceEnds implements AutoCloseable {
 
     private final PermittedLogins logins;
     private Optional<SourceLeaders> leaders = Optional.empty();
+    /** The watch of each large promotion, by its id. */
+    private final Map<Long, SourceWatch> watches = new HashMap<>();
+
+    /** Implements {@link PromotionCalls#sourceChanges}. */
+    CompletableFuture<Optional<List<TopicPartition>>> changes(MirrorLink link, Promotion promotion, boolean restart) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    if (restart) {
+                        closeWatches(id -> id == promotion.id()
+                                || link.promotion(id).map(Promotion::done).orElse(true));
+                        SourceWatch.open(link, logins.settingsOf(link.source()))
+                                .ifPresent(watch -> watches.put(promotion.id(), watch));
+                    }
+                    return Optional.ofNullable(watches.get(promotion.id()))
+                            .flatMap(watch -> watch.read(promotion.scope(), restart));
+                },
+                thread);
+    }
+
+    private void closeWatches(LongPredicate promotions) {
+        for (long id : List.copyOf(watches.keySet())) {
+            if (promotions.test(id)) {
+                watches.remove(id).close();
+            }
+        }
+    }
 
     SourceEnds(PermittedLogins logins) {
         this.logins = logins;
@@ -101,6 +130,7 @@ final class SourceEnds implements AutoCloseable {
     @Override
     public void close() {
         thread.execute(this::disconnect);
+        thread.execute(() -> closeWatches(id -> true));
         thread.shutdown();
     }
 }

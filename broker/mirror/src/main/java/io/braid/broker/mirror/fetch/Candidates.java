@@ -182,6 +182,11 @@ final class Candidates {
         return currentMs;
     }
 
+    /** Returns whether a feed has confirmed, after the given time, that no partition outside the active set has lag. */
+    boolean confirmedAfter(long timeMs) {
+        return feed != null && !scanning && !rescan && changes.isEmpty() && sweep.isDone() && receivedMs > timeMs;
+    }
+
     String error() {
         return error;
     }

@@ -5,6 +5,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
+import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.shard.ShardCopies;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
@@ -12,13 +13,18 @@ import io.braid.protocol.network.LargeFrames;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Runs a fetcher for each link that has topics left to copy. Starts no thread without one. Thread-safe. */
 public final class Fetchers implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 2_000;
+    private static final long CONFIRM_TIMEOUT_MS = 10_000;
 
     /** The parts of the broker that fetchers use. */
     public record Node(
@@ -64,6 +70,13 @@ public final class Fetchers implements AutoCloseable {
             return thread.progress();
         }
         return link.finished() ? new LinkProgress(0, 0, 0, 0, 0, 0, 0, true, "", List.of()) : LinkProgress.UNKNOWN;
+    }
+
+    /** Returns the partitions of a request's scope that this broker is fetching. Times out if a requested confirmation does not arrive. */
+    public CompletableFuture<List<TopicPartition>> active(UnsettledCopiesRequest request) {
+        CompletableFuture<List<TopicPartition>> response = new CompletableFuture<>();
+        Optional.ofNullable(threads.get(request.linkId())).ifPresent(thread -> thread.listActive(request, response));
+        return response.orTimeout(CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
+import io.braid.image.Promotion;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.netty.channel.EventLoop;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,7 @@ final class LinkFetcher {
     private final CopyTotals totals;
     private final FetchBudget budget = new FetchBudget();
     private final ActiveSet active;
+    private final ActiveQueries queries = new ActiveQueries();
     private final StoppedPartitions faults;
     private final Candidates candidates;
     private final Revisits revisits = new Revisits(nowMs());
@@ -122,6 +126,12 @@ final class LinkFetcher {
                         active.revisit(image, link, topic, index, nowMs).ifPresent(due::add));
     }
 
+    /** Implements {@link Fetchers#active}. */
+    void listActive(UnsettledCopiesRequest request, CompletableFuture<List<TopicPartition>> response) {
+        queries.add(request, response, nowMs());
+        wake();
+    }
+
     private void poll() {
         long nowMs = nowMs();
         followImage(nowMs);
@@ -131,6 +141,7 @@ final class LinkFetcher {
                         .ifPresent(due::add));
         needsRoom = more && active.all().size() >= capacity;
         hadRoomMs = room > 0 || !more ? nowMs : hadRoomMs;
+        queries.respond(image, active, candidates);
         startSteps(nowMs);
         source.fetch();
         if (more && !needsRoom) {
@@ -151,7 +162,8 @@ final class LinkFetcher {
             return;
         }
         ImageChanges changes = latest.changesSince(image);
-        if (changes.shardsChanged().stream().anyMatch(this::isGained)) {
+        if (changes.shardsChanged().stream().anyMatch(this::isGained)
+                || (changes.mirrorStatesChanged() && hasResumed(latest))) {
             candidates.onShardGained();
         }
         faults.onChanges(changes);
@@ -160,6 +172,7 @@ final class LinkFetcher {
         imageMs = nowMs;
         applyLimits();
         if (changes.configsChanged()
+                || changes.mirrorStatesChanged()
                 || Stream.of(changes.topicsDeleted(), changes.topicsChanged(), changes.shardsChanged())
                         .anyMatch(some -> !some.isEmpty())) {
             active.onImage(image, link);
@@ -171,6 +184,15 @@ final class LinkFetcher {
                 }
             }
         }
+    }
+
+    /** Returns whether a promotion has returned topics to copying, whose changes this fetcher ignored in the meantime. */
+    private boolean hasResumed(ClusterImage latest) {
+        return link.promotions().stream()
+                .filter(promotion -> !promotion.done())
+                .map(Promotion::scope)
+                .anyMatch(scope -> image.hasTopicWithShape(scope, link::hasStopped)
+                        && latest.hasTopicWithShape(scope, topic -> link.created(topic) && topic.acceptsCopies()));
     }
 
     /** A new shard has only new topics, which are candidates anyway. */

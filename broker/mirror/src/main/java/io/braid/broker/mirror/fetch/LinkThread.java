@@ -3,6 +3,7 @@ package io.braid.broker.mirror.fetch;
 import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
@@ -13,7 +14,9 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +94,17 @@ final class LinkThread {
             fetcher.close();
         }
         fetcher = null;
+    }
+
+    /** Implements {@link Fetchers#active}. */
+    void listActive(UnsettledCopiesRequest request, CompletableFuture<List<TopicPartition>> response) {
+        loop.execute(() -> {
+            if (fetcher != null) {
+                fetcher.listActive(request, response);
+            } else if (!request.confirm()) {
+                response.complete(List.of());
+            }
+        });
     }
 
     LinkProgress progress() {

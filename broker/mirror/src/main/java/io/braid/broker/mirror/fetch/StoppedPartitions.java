@@ -35,6 +35,7 @@ final class StoppedPartitions {
     void onChanges(ImageChanges changes) {
         stale = stale
                 || !changes.shardsChanged().isEmpty()
+                || (count > 0 && changes.mirrorStatesChanged())
                 || (count > 0
                         && !(changes.topicsChanged().isEmpty()
                                 && changes.topicsDeleted().isEmpty()))

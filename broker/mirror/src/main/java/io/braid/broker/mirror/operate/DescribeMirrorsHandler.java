@@ -18,13 +18,13 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.TopicImage;
-import io.braid.image.TopicScope;
 import io.braid.image.TopicScopes;
 import io.braid.protocol.network.RequestContext;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -131,31 +131,28 @@ public record DescribeMirrorsHandler(
 
     /** Counts the link's topics by their shapes, without reading any name. */
     private static TopicCounts count(ClusterImage image, MirrorLink link) {
-        int copying = 0;
-        int stopping = 0;
-        int promoted = 0;
-        long partitions = 0;
-        for (TopicScope scope : link.scopes()) {
-            for (TopicImage shape : image.topicShapes(scope.name())) {
-                if (link.mirrors(shape)) {
-                    copying += shape.acceptsCopies() ? 1 : 0;
-                    stopping += shape.acceptsCopies() ? 0 : 1;
-                    partitions += shape.partitionCount();
-                } else if (link.created(shape)) {
-                    promoted++;
-                }
-            }
-        }
+        int copying = count(image, shape -> link.created(shape) && shape.acceptsCopies());
+        int stopping = count(image, link::hasStopped);
+        int promoted = count(image, link::created) - copying - stopping;
+        long partitions = image.sumOverTopics(shape -> link.mirrors(shape) ? shape.partitionCount() : 0);
         TopicScopes waiting = new TopicScopes(link.promotions().stream()
                 .filter(promotion -> !promotion.done())
                 .map(Promotion::scope)
                 .toList());
-        int promoting = (int) waiting.scopes().stream()
-                .flatMap(scope ->
-                        (scope.prefixed() ? image.topicShapes(scope.name()) : image.topicsAfter(scope, "")).stream())
-                .filter(shape -> link.created(shape) && shape.acceptsCopies())
-                .count();
+        int promoting = link.scopes().stream().allMatch(waiting::contains)
+                ? copying
+                : (int) waiting.scopes().stream()
+                        .flatMap(scope -> (scope.prefixed()
+                                        ? image.topicShapes(scope.name())
+                                        : image.topicsAfter(scope, ""))
+                                .stream())
+                        .filter(shape -> link.created(shape) && shape.acceptsCopies())
+                        .count();
         return new TopicCounts(copying - promoting, promoting, stopping, promoted, partitions);
+    }
+
+    private static int count(ClusterImage image, Predicate<TopicImage> test) {
+        return (int) image.sumOverTopics(shape -> test.test(shape) ? 1 : 0);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.braid.broker.mirror.source.CopyFault;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Collects the ways in which copies differ from their source, in bounded memory, and describes them for the operator. */
 final class Differences {
@@ -23,6 +24,7 @@ final class Differences {
     private long newestTimestampMs = -1;
     private String obstacle = "";
     private boolean obstacleIsPermanent;
+    private Optional<Partition> firstLagging = Optional.empty();
 
     /** Adds a partition whose end at the source is unknown. */
     void add(Partition partition, CopyEnd copy) {
@@ -43,6 +45,7 @@ final class Differences {
             }
         } else if (sourceEnd > copy.endOffset()) {
             laggingPartitions++;
+            firstLagging = firstLagging.or(() -> Optional.of(partition));
             missingOffsets += sourceEnd - copy.endOffset();
             name(lagging, partition.label() + " lacks offsets " + copy.endOffset() + " to " + (sourceEnd - 1));
             noteObstacle(partition.label() + " lags by " + (sourceEnd - copy.endOffset())
@@ -76,6 +79,10 @@ final class Differences {
         }
     }
 
+    Optional<Partition> firstLagging() {
+        return firstLagging;
+    }
+
     /** Returns the most serious reason why a promotion must wait, or "" if the copies are complete. */
     String obstacle() {
         return obstacle;
@@ -93,7 +100,8 @@ final class Differences {
             report.add("records that the source received after the last copy may be missing, because it could not be"
                     + " compared: " + sourceError);
             if (newestTimestampMs >= 0) {
-                report.add("the newest copied record has the timestamp " + Instant.ofEpochMilli(newestTimestampMs));
+                report.add("the newest record in the checked copies has the timestamp "
+                        + Instant.ofEpochMilli(newestTimestampMs));
             }
             report.addAll(lastKnownLag);
         }

@@ -1,8 +1,14 @@
 package io.braid.broker.mirror.promote;
 
+import static io.braid.broker.mirror.promote.Stages.BACKOFF_MS;
+import static io.braid.broker.mirror.promote.Stages.NO_TIMEOUT;
+import static io.braid.broker.mirror.promote.Stages.RETRY_MS;
+
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
+import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
@@ -10,17 +16,13 @@ import io.braid.image.MirrorState;
 import io.braid.image.Promotion;
 import io.braid.image.Promotion.Phase;
 import io.braid.image.TopicImage;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -29,76 +31,62 @@ import org.apache.kafka.common.protocol.Errors;
  * can be repeated from its start, so a new driver simply creates a new promoter. A pure core, owned by one thread.
  *
  * <p>An unforced promotion compares twice. The first comparison waits while the link copies. The second one runs after
- * the topics have stopped, so its result is final; if it finds a difference, the topics return to copying.
+ * the topics have stopped for a quiet period, so any lag reveals a producer. If a record, topic or group offset is missing
+ * then, the topics return to copying.
  */
 public final class Promoter {
-    private static final long RETRY_MS = 200;
-    /** The delay after a failed call, and before the topics are stopped again. */
-    private static final long BACKOFF_MS = 1_000;
+    /** The interval of the comparisons during the quiet period. */
+    private static final long QUIET_CHECK_MS = 1_000;
     /** How long a forced promotion waits for a source that may be lost. */
     private static final long LOST_SOURCE_MS = 5_000;
-    /** How long a forced promotion waits for the last offsets of a source that responds. */
-    private static final long LAST_OFFSETS_MS = 60_000;
+    /** How long a forced promotion waits for the last topics or offsets of a source that responds. */
+    private static final long LAST_SYNC_MS = 60_000;
 
     private static final int PAGE_SIZE = 2_000;
+    private static final String IF_LOST = "; if the source is lost, promote with --force";
 
     private final Uuid linkId;
     private final long promotionId;
     private final PromotionCalls calls;
     private final int pageSize;
 
-    /** The remaining stages of the current step. */
-    private final Deque<Runnable> stages = new ArrayDeque<>();
+    private final long quietMs;
+    private final Stages stages = new Stages();
+    private final Selection selection;
 
     private int step = -1;
     private PartitionCursor cursor = PartitionCursor.START;
     private Differences differences = new Differences();
     private final List<String> report = new ArrayList<>();
-    private Optional<Call<?>> pending = Optional.empty();
-    private long notBeforeMs = Long.MIN_VALUE;
-    /** The version of the first image that reflects this promoter's commands. */
-    private long neededVersion;
+    private Optional<LiveProducer> producer = Optional.empty();
+    /** The notes of the last copy of the group offsets, if it was made after the topics stopped. */
+    private Optional<List<SyncNote>> lastOffsets = Optional.empty();
     /** The reason why a forced promotion has given up on the source, or "". */
     private String sourceError = "";
-
-    private String waitingFor = "";
 
     // The inputs of the current poll.
     private ClusterImage image = ClusterImage.EMPTY;
     private MirrorLink link;
     private Promotion promotion;
-    private long nowMs;
 
-    /** A call in flight. */
-    private record Call<T>(CompletableFuture<T> future, long deadlineMs, Consumer<T> done, Consumer<String> failed) {
-        void finish() {
-            T value;
-            try {
-                value = future.getNow(null);
-            } catch (CompletionException | CancellationException e) {
-                Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-                failed.accept(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
-                return;
-            }
-            done.accept(value);
-        }
-    }
-
-    public Promoter(Uuid linkId, long promotionId, PromotionCalls calls) {
-        this(linkId, promotionId, calls, PAGE_SIZE);
+    /** @param quietMs the time for which the source must receive no record */
+    public Promoter(Uuid linkId, long promotionId, PromotionCalls calls, long quietMs) {
+        this(linkId, promotionId, calls, quietMs, PAGE_SIZE);
     }
 
     /** Creates a promoter that handles {@code pageSize} topics or partitions per call. */
-    public Promoter(Uuid linkId, long promotionId, PromotionCalls calls, int pageSize) {
+    public Promoter(Uuid linkId, long promotionId, PromotionCalls calls, long quietMs, int pageSize) {
         this.linkId = linkId;
         this.promotionId = promotionId;
         this.calls = calls;
         this.pageSize = pageSize;
+        this.quietMs = quietMs;
+        this.selection = new Selection(calls, stages, pageSize);
     }
 
     /** Returns the current activity or obstacle, for the operator. */
     public String waitingFor() {
-        return waitingFor;
+        return stages.waitingFor();
     }
 
     /**
@@ -114,41 +102,22 @@ public final class Promoter {
         image = latest;
         link = found.get();
         promotion = current.get();
-        nowMs = timeMs;
+        selection.follow(image, link, promotion);
         if (promotion.step() != step) {
             plan();
         }
-        while (true) {
-            if (pending.isPresent()) {
-                Call<?> call = pending.get();
-                boolean completed = call.future().isDone();
-                if (!completed && nowMs < call.deadlineMs()) {
-                    return;
-                }
-                pending = Optional.empty();
-                if (completed) {
-                    call.finish();
-                } else {
-                    call.failed().accept("the source did not respond in time");
-                }
-            } else if (stages.isEmpty() || nowMs < notBeforeMs || image.version() < neededVersion) {
-                return;
-            } else {
-                stages.element().run();
-            }
-        }
+        stages.run(image.version(), timeMs);
     }
 
     /** Starts the promotion's current phase, and abandons any earlier work. */
     private void plan() {
         step = promotion.step();
-        pending = Optional.empty();
+        lastOffsets = lastOffsets.filter(notes -> promotion.phase() == Phase.FINISHING);
         cursor = PartitionCursor.START;
         differences = new Differences();
         report.clear();
         report.addAll(promotion.report());
-        stages.clear();
-        stages.addAll(promotion.forced() ? forcedStages() : stages());
+        stages.replace(promotion.forced() ? forcedStages() : stages());
     }
 
     private List<Runnable> stages() {
@@ -156,17 +125,24 @@ public final class Promoter {
             case WAITING ->
                 List.of(
                         () -> setStates(MirrorState.MIRRORING),
-                        () -> pause(step == 0 ? 0 : BACKOFF_MS),
-                        this::discover,
+                        () -> stages.nextAfter(step == 0 ? 0 : BACKOFF_MS),
+                        () -> producer.ifPresentOrElse(live -> live.awaitQuiet(calls, stages, quietMs), stages::next),
                         this::awaitInnerPromotions,
-                        () -> compare(this::waitForPage),
-                        this::discover,
+                        () -> selection.watchSource(NO_TIMEOUT, error -> {}),
+                        this::checkTopics,
+                        selection::addUnsettled,
+                        this::compare,
+                        this::checkOffsets,
+                        this::awaitInnerPromotions,
                         () -> advance(Phase.FENCING));
             case FENCING ->
                 List.of(
                         () -> setStates(MirrorState.STOPPING),
-                        () -> compare(this::resumeCopying),
-                        this::reportUncopiedTopics,
+                        () -> keepQuietUntil(stages.nowMs() + quietMs),
+                        this::checkTopics,
+                        this::checkOffsets,
+                        () -> selection.addSourceChanges(NO_TIMEOUT),
+                        this::compare,
                         () -> advance(Phase.FINISHING));
             case FINISHING ->
                 List.of(
@@ -180,15 +156,24 @@ public final class Promoter {
 
     private List<Runnable> forcedStages() {
         return switch (promotion.phase()) {
-            case WAITING -> List.of(this::awaitInnerPromotions, this::reportKnownLag, () -> advance(Phase.FENCING));
+            case WAITING ->
+                List.of(
+                        this::awaitInnerPromotions,
+                        this::reportKnownLag,
+                        () -> selection.watchSource(LOST_SOURCE_MS, error -> sourceError = error),
+                        () -> select(selection::addUnsettled),
+                        () -> advance(Phase.FENCING));
             case FENCING ->
                 List.of(
                         () -> setStates(MirrorState.STOPPING),
+                        () -> select(() -> selection.addSourceChanges(LOST_SOURCE_MS)),
                         this::collectDifferences,
+                        this::tryToDiscover,
                         this::reportUncopiedTopics,
                         () -> advance(Phase.FINISHING));
             case FINISHING ->
                 List.of(
+                        selection::selectWithoutSource,
                         this::abortTransactions,
                         this::tryToFinishOffsets,
                         () -> setStates(MirrorState.PROMOTED),
@@ -200,41 +185,99 @@ public final class Promoter {
 
     // ---- stages; each one runs again until it calls nextStage
 
-    private void pause(long delayMs) {
-        notBeforeMs = nowMs + delayMs;
-        nextStage();
-    }
-
-    private void discover() {
-        if (link.paused()) {
-            retry("the link is paused; run braid mirror resume " + link.name(), RETRY_MS);
+    /** Waits out the quiet period. A small promotion compares in between, so that a producer stalls the copies only briefly. */
+    private void keepQuietUntil(long endMs) {
+        long leftMs = endMs - stages.nowMs();
+        stages.show("checking that no producer writes at the source");
+        if (leftMs > 0) {
+            stages.nextAfter(Math.min(leftMs, QUIET_CHECK_MS));
         } else {
-            call("reading the source's topics", calls.discover(), done -> nextStage());
+            stages.next();
+        }
+        if (leftMs > QUIET_CHECK_MS) {
+            stages.prepend(List.of(
+                    () -> selection.addSourceChanges(NO_TIMEOUT),
+                    selection.fitsOnePage() ? this::compare : stages::next,
+                    () -> keepQuietUntil(endMs)));
         }
     }
 
+    private void checkTopics() {
+        if (link.paused()) {
+            onObstacle(pausedObstacle(), RETRY_MS);
+            return;
+        }
+        check(
+                "reading the source's topics",
+                calls.discover(),
+                gap -> gap.subject().isEmpty()
+                        || (promotion.scope().contains(gap.subject()) && link.selects(gap.subject())),
+                notes -> {});
+    }
+
+    private void checkOffsets() {
+        check(
+                "copying the last group offsets",
+                calls.finishOffsets(promotion.scope()::contains),
+                gap -> true,
+                notes -> lastOffsets = Optional.of(notes));
+    }
+
+    /** Ends the stage unless the call fails or reports a gap that concerns this promotion. */
+    private void check(
+            String activity,
+            CompletableFuture<List<SyncNote>> call,
+            Predicate<SyncNote> concerns,
+            Consumer<List<SyncNote>> done) {
+        stages.show(activity);
+        stages.await(
+                call,
+                notes -> {
+                    List<SyncNote> gaps = notes.stream()
+                            .filter(SyncNote::gap)
+                            .filter(concerns)
+                            .toList();
+                    if (gaps.isEmpty()) {
+                        done.accept(notes);
+                        nextStage();
+                    } else {
+                        onObstacle(
+                                activity + ": " + gaps.get(0).text()
+                                        + (gaps.size() > 1 ? " (and " + (gaps.size() - 1) + " more)" : "")
+                                        + "; to go without, wait for zero lag and promote with --force",
+                                BACKOFF_MS);
+                    }
+                },
+                error -> onObstacle(activity + ": " + error + IF_LOST, BACKOFF_MS));
+    }
+
     private void awaitInnerPromotions() {
-        link.promotions().stream()
-                .filter(inner -> !inner.done() && inner.id() != promotionId)
-                .filter(inner -> promotion.scope().contains(inner.scope()))
-                .findFirst()
+        link.promotionWithin(promotion)
                 .ifPresentOrElse(
-                        inner -> retry("the promotion of " + inner.scope().describe() + " must finish first", RETRY_MS),
+                        inner -> stages.retry(
+                                "the promotion of " + inner.scope().describe() + " must finish first", RETRY_MS),
                         this::nextStage);
     }
 
     private void setStates(MirrorState state) {
-        List<TopicImage> page = cursor.topics(
-                image,
-                promotion.scope(),
-                topic -> owns(topic) && topic.mirror().orElseThrow().state() != state,
-                pageSize);
-        if (page.isEmpty()) {
+        Predicate<TopicImage> differs =
+                topic -> link.mirrors(topic) && topic.mirror().orElseThrow().state() != state;
+        if (!image.hasTopicWithShape(promotion.scope(), differs)) {
             nextStage();
             return;
         }
         if (state != MirrorState.MIRRORING) {
-            waitingFor = state == MirrorState.STOPPING ? "stopping the copies" : "making the topics writable";
+            stages.show(state == MirrorState.STOPPING ? "stopping the copies" : "making the topics writable");
+        }
+        if (image.metadataVersion() >= MetadataVersion.PROMOTION_BY_CHANGE
+                && link.promotionWithin(promotion).isEmpty()) {
+            submit(new MirrorChange.SetAllStates(promotionId, step, state), this::nextStage);
+            return;
+        }
+        List<TopicImage> page = cursor.topics(image, promotion.scope(), differs.and(selection::owns), pageSize);
+        if (page.isEmpty()) {
+            nextStage();
+            return;
         }
         submit(
                 new MirrorChange.SetTopicStates(
@@ -249,46 +292,60 @@ public final class Promoter {
      * Compares the next page with the source. It reads the copies first, so equal ends mean that the copy had all records
      * at the time when the source responded.
      */
-    private void compare(Consumer<String> onObstacle) {
+    private void compare() {
         forNextPage(
                 false,
-                (page, copies) -> await(
+                (page, copies) -> stages.await(
                         calls.sourceEnds(page, copies),
-                        Long.MAX_VALUE,
                         ends -> {
                             Differences found = new Differences();
                             for (int i = 0; i < page.size(); i++) {
                                 found.add(page.get(i), copies.get(i), ends.get(i));
                             }
                             if (found.obstacle().isEmpty()) {
-                                waitingFor = "comparing the copies with the source";
+                                stages.show("comparing the copies with the source");
                                 cursor = PartitionCursor.after(page);
+                            } else if (promotion.phase() == Phase.FENCING
+                                    && found.firstLagging().isPresent()) {
+                                producer = found.firstLagging().map(LiveProducer::new);
+                                onObstacle(producer.orElseThrow().obstacle(), RETRY_MS);
                             } else {
-                                onObstacle.accept(found.obstacle());
+                                onObstacle(found.obstacle(), RETRY_MS);
                             }
                         },
-                        error -> onObstacle.accept(error + "; if the source is lost, promote with --force")));
+                        error -> onObstacle(error + IF_LOST, RETRY_MS)));
     }
 
-    private void waitForPage(String obstacle) {
-        retry(link.paused() ? "the link is paused; run braid mirror resume " + link.name() : obstacle, RETRY_MS);
+    /** Repeats the stage after a delay, or returns stopped topics to copying. */
+    private void onObstacle(String obstacle, long delayMs) {
+        boolean stopped = promotion.phase() == Phase.FENCING;
+        stages.retry(link.paused() ? pausedObstacle() : obstacle, stopped ? 0 : delayMs);
+        if (stopped) {
+            stages.replace(List.of(() -> advance(Phase.WAITING)));
+        }
     }
 
-    private void resumeCopying(String obstacle) {
-        waitingFor = obstacle;
-        stages.clear();
-        stages.add(() -> advance(Phase.WAITING));
+    private String pausedObstacle() {
+        return "the link is paused; run braid mirror resume " + link.name();
+    }
+
+    private void select(Runnable withSource) {
+        if (sourceError.isEmpty()) {
+            withSource.run();
+        } else {
+            selection.selectWithoutSource();
+        }
     }
 
     private void collectDifferences() {
-        if (cursor.partitions(image, promotion.scope(), this::owns, 1).isEmpty()) {
+        if (selection.page(cursor).isEmpty()) {
             List<String> lines = differences.report(sourceError, promotion.report());
             report.clear();
             report.addAll(lines);
             nextStage();
             return;
         }
-        waitingFor = "comparing the copies with the source";
+        stages.show("comparing the copies with the source");
         forNextPage(false, (page, copies) -> {
             if (!sourceError.isEmpty()) {
                 for (int i = 0; i < page.size(); i++) {
@@ -297,17 +354,29 @@ public final class Promoter {
                 cursor = PartitionCursor.after(page);
                 return;
             }
-            await(
+            stages.await(
                     calls.sourceEnds(page, copies),
-                    nowMs + LOST_SOURCE_MS,
+                    LOST_SOURCE_MS,
                     ends -> {
                         for (int i = 0; i < page.size(); i++) {
                             differences.add(page.get(i), copies.get(i), ends.get(i));
                         }
                         cursor = PartitionCursor.after(page);
                     },
-                    error -> sourceError = error);
+                    error -> {
+                        sourceError = error;
+                        stages.prepend(List.of(selection::selectWithoutSource));
+                    });
         });
+    }
+
+    /** Renews the notes, so that they name the topics that the source has just created. */
+    private void tryToDiscover() {
+        if (!sourceError.isEmpty() || link.paused()) {
+            nextStage();
+        } else {
+            stages.await(calls.discover(), LAST_SYNC_MS, gaps -> nextStage(), error -> nextStage());
+        }
     }
 
     /** Stores the lag that the fetchers know, because they forget it when the topics stop. */
@@ -332,7 +401,9 @@ public final class Promoter {
                     .filter(note ->
                             note.kind().equals("topic") && promotion.scope().contains(note.subject()))
                     .filter(note -> !note.subject().isEmpty()
-                            && image.topic(note.subject()).filter(link::created).isEmpty())
+                            && image.topic(note.subject())
+                                    .filter(topic -> link.created(topic) || topic.isView())
+                                    .isEmpty())
                     .limit(Differences.MAX_NAMED)
                     .forEach(note -> report.add("the topic " + note.subject() + " was not copied: " + note.message()));
             nextStage();
@@ -340,33 +411,42 @@ public final class Promoter {
     }
 
     private void abortTransactions() {
-        waitingFor = "aborting open transactions";
+        stages.show("aborting open transactions");
         forNextPage(true, (page, copies) -> cursor = PartitionCursor.after(page));
     }
 
+    /** Copies the offsets again after a change of drivers, because earlier releases copy them only in this phase. */
     private void finishOffsets() {
-        call("copying the last group offsets", calls.finishOffsets(promotion.scope()::contains), this::onOffsets);
+        lastOffsets.ifPresentOrElse(
+                this::onOffsets,
+                () -> call(
+                        "copying the last group offsets",
+                        calls.finishOffsets(promotion.scope()::contains),
+                        this::onOffsets));
     }
 
     private void tryToFinishOffsets() {
-        Consumer<String> skip = error -> onOffsets(List.of("group offsets are as old as the link's last sync, so"
-                + " consumers may read some records again: " + error));
+        Consumer<String> skip = error -> {
+            report.add("group offsets are as old as the link's last sync, so consumers may read some records again: "
+                    + error);
+            nextStage();
+        };
         if (!sourceError.isEmpty() || link.paused()) {
             skip.accept(link.paused() ? "the link is paused" : "the source is unavailable");
         } else {
-            waitingFor = "copying the last group offsets";
-            await(calls.finishOffsets(promotion.scope()::contains), nowMs + LAST_OFFSETS_MS, this::onOffsets, skip);
+            stages.show("copying the last group offsets");
+            stages.await(calls.finishOffsets(promotion.scope()::contains), LAST_SYNC_MS, this::onOffsets, skip);
         }
     }
 
-    private void onOffsets(List<String> notes) {
-        report.addAll(notes);
+    private void onOffsets(List<SyncNote> notes) {
+        notes.forEach(note -> report.add(note.text()));
         nextStage();
     }
 
     /** Waits for the brokers, which reject producers until they see the promotion. A failure does not block it. */
     private void announce() {
-        await(calls.announce(image), Long.MAX_VALUE, done -> nextStage(), error -> nextStage());
+        stages.await(calls.announce(image), done -> nextStage(), error -> nextStage());
     }
 
     private void advance(Phase phase) {
@@ -375,68 +455,44 @@ public final class Promoter {
 
     // ---- calls
 
-    private boolean owns(TopicImage topic) {
-        return link.mirrors(topic)
-                && link.promotionOf(topic.name())
-                        .filter(owner -> owner.id() == promotionId)
-                        .isPresent();
-    }
-
     /** Passes the next partitions and their copies to {@code action}, or ends the stage if none are left. */
     private void forNextPage(boolean abort, BiConsumer<List<Partition>, List<CopyEnd>> action) {
-        List<Partition> page = cursor.partitions(image, promotion.scope(), this::owns, pageSize);
+        List<Partition> page = selection.page(cursor);
         if (page.isEmpty()) {
             nextStage();
         } else {
-            await(
+            stages.await(
                     calls.copyEnds(image, page, abort),
-                    Long.MAX_VALUE,
                     copies -> action.accept(page, copies),
-                    error -> retry(error, RETRY_MS));
+                    error -> stages.retry(error, RETRY_MS));
         }
     }
 
     private void submit(MirrorChange change, Runnable done) {
-        await(
+        stages.await(
                 calls.submit(new Command.Mirror(linkId, change)),
-                Long.MAX_VALUE,
                 result -> {
-                    neededVersion = Math.max(neededVersion, result.version());
+                    stages.requireVersion(result.version());
                     if (result.ok()) {
                         done.run();
                         return;
                     }
-                    retry(result.message().isEmpty() ? result.error().message() : result.message(), BACKOFF_MS);
+                    stages.retry(result.message().isEmpty() ? result.error().message() : result.message(), BACKOFF_MS);
                     if (result.error() == Errors.INVALID_UPDATE_VERSION) {
                         plan();
                     }
                 },
-                error -> retry(error, BACKOFF_MS));
+                error -> stages.retry(error, BACKOFF_MS));
     }
 
     /** Awaits a call, and repeats the stage if it fails. The last failure stays visible while the call is repeated. */
     private <T> void call(String activity, CompletableFuture<T> future, Consumer<T> done) {
-        if (!waitingFor.startsWith(activity)) {
-            waitingFor = activity;
-        }
-        await(
-                future,
-                Long.MAX_VALUE,
-                done,
-                error -> retry(activity + ": " + error + "; if the source is lost, promote with --force", BACKOFF_MS));
-    }
-
-    private <T> void await(CompletableFuture<T> future, long deadlineMs, Consumer<T> done, Consumer<String> failed) {
-        pending = Optional.of(new Call<>(future, deadlineMs, done, failed));
-    }
-
-    private void retry(String obstacle, long delayMs) {
-        waitingFor = obstacle;
-        notBeforeMs = nowMs + delayMs;
+        stages.show(activity);
+        stages.await(future, done, error -> stages.retry(activity + ": " + error + IF_LOST, BACKOFF_MS));
     }
 
     private void nextStage() {
-        stages.remove();
+        stages.next();
         cursor = PartitionCursor.START;
     }
 }

@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
 
@@ -93,6 +94,11 @@ public final class BraidCatalog implements SourceCatalog {
         return stable
                 ? kafka.offsets(all, true, sink)
                 : read(open -> open.offsets().read(all, sink), () -> kafka.offsets(all, false, sink));
+    }
+
+    @Override
+    public void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink) {
+        kafka.offsets(partitions, sink);
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsRequest.Group;
 import io.braid.broker.peer.CopyOffsetsResponse;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.broker.peer.LinkOffsetsRequest;
+import io.braid.broker.peer.LinkOffsetsResponse;
 import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse;
@@ -23,10 +25,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,6 +59,8 @@ final class ClusterOffsets implements OffsetTarget {
                 context -> reply(
                         context, serve((CopyOffsetsRequest) context.body()).thenApply(CopyOffsetsResponse::new)),
                 ReplicationApis.COPY_OFFSETS);
+        handlers.register(
+                context -> reply(context, serve((LinkOffsetsRequest) context.body())), ReplicationApis.LINK_OFFSETS);
     }
 
     private static void reply(RequestContext context, CompletableFuture<? extends ApiMessage> response) {
@@ -97,6 +103,42 @@ final class ClusterOffsets implements OffsetTarget {
                             .send(broker, ReplicationApis.COPY_OFFSETS, request, TIMEOUT)
                             .thenApply(response -> ((CopyOffsetsResponse) response).results());
         });
+    }
+
+    @Override
+    public boolean list(Uuid linkId, Consumer<List<LinkOffsetsResponse.Group>> pages) {
+        ClusterImage image = node.metadata().image();
+        List<Integer> coordinators = coordinators(image);
+        for (int broker : new TreeSet<>(coordinators)) {
+            LinkOffsetsRequest.Cursor from = LinkOffsetsRequest.Cursor.START;
+            do {
+                LinkOffsetsResponse page = LocalLink.await(
+                        "reach broker " + broker, send(broker, new LinkOffsetsRequest(linkId, image.version(), from)));
+                if (!page.available()) {
+                    return false;
+                }
+                pages.accept(page.groups());
+                from = page.next();
+            } while (!from.equals(LinkOffsetsRequest.Cursor.START));
+        }
+        return coordinators.equals(coordinators(node.metadata().image()));
+    }
+
+    /** Returns the leader of each shard of the offsets topic. */
+    private static List<Integer> coordinators(ClusterImage image) {
+        return image.topic(Topic.GROUP_METADATA_TOPIC_NAME).stream()
+                .flatMap(topic -> topic.shardIds().stream())
+                .map(id -> image.shard(id).orElseThrow().leader())
+                .toList();
+    }
+
+    private CompletableFuture<LinkOffsetsResponse> send(int broker, LinkOffsetsRequest request) {
+        return broker == node.nodeId()
+                ? serve(request)
+                : node.peers()
+                        .send(broker, request.apiKey(), request, TIMEOUT)
+                        .thenApply(LinkOffsetsResponse.class::cast)
+                        .exceptionally(failure -> new LinkOffsetsResponse());
     }
 
     /** Sends each broker its items concurrently, and returns the results in the order of the items. */
@@ -170,6 +212,19 @@ final class ClusterOffsets implements OffsetTarget {
                         .map(group -> current ? copy(sender, group) : CompletableFuture.completedFuture(Result.RETRY))
                         .map(result -> result.thenApply(List::of))
                         .toList())));
+    }
+
+    private CompletableFuture<LinkOffsetsResponse> serve(LinkOffsetsRequest request) {
+        return node.metadata()
+                .awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_TIMEOUT_MS)
+                .thenCompose(current -> node.metadata()
+                        .image()
+                        .mirrorLink(request.linkId())
+                        .filter(link -> current)
+                        .map(link -> new OffsetListing(node, link).read(request.from()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(new LinkOffsetsResponse())))
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> new LinkOffsetsResponse());
     }
 
     private CompletableFuture<Result> copy(CopyOffsetsRequest.Sender sender, Group group) {

@@ -72,7 +72,7 @@ public final class KafkaCatalog implements SourceCatalog {
 
     @Override
     public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
-        new KafkaOffsets(admin, stable, sink).readAll(stable ? copiedPartitions(sink) : List.of());
+        new KafkaOffsets(admin, stable, sink).readAll(() -> stable ? copiedPartitions(sink) : List.of());
         return true;
     }
 
@@ -89,7 +89,7 @@ public final class KafkaCatalog implements SourceCatalog {
         return partitions;
     }
 
-    /** Passes the offsets of some partitions, given by group, to the sink. */
+    @Override
     public void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink) {
         new KafkaOffsets(admin, false, sink).read(partitions);
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsResult;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -57,22 +59,15 @@ final class KafkaOffsets {
     /**
      * Reads as many groups as possible, and then throws the first failure, if any.
      *
-     * @param probed the partitions for which a stable read also waits if a group has no offset for them yet
+     * @param probed returns the partitions for which a stable read also waits if a group has no offset for them yet
      */
-    void readAll(List<TopicPartition> probed) {
+    void readAll(Supplier<List<TopicPartition>> probed) {
         checkListing();
         ListGroupsResult listing = admin.listGroups();
         List<String> groups = new ArrayList<>();
         for (GroupListing group : SourceCalls.await("list the groups", listing.valid())) {
             if (group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE) {
-                sink.onNote(new SyncNote(
-                        SyncNote.Kind.GROUP,
-                        group.groupId(),
-                        "the link does not copy the positions of share groups; set them before its workers start here",
-                        ShellWords.braid(
-                                "queues reset",
-                                group.groupId(),
-                                List.of("--topic", "TOPIC:PARTITION", "--to", "OFFSET"))));
+                reportShareGroup(group.groupId());
             } else {
                 groups.add(group.groupId());
             }
@@ -81,8 +76,36 @@ final class KafkaOffsets {
                 .findFirst()
                 .map(error -> SourceCalls.failure("list the groups of every broker", error));
         Collections.sort(groups);
-        findPending(groups, probed.subList(0, Math.min(probed.size(), MAX_PROBES / Math.max(1, groups.size()))));
+        if (!groups.isEmpty()) {
+            findPending(
+                    groups,
+                    probed.get().stream().limit(MAX_PROBES / groups.size()).toList());
+        }
         read(groups, Map.of(), failure);
+    }
+
+    private void reportShareGroup(String group) {
+        SyncNote note = new SyncNote(
+                SyncNote.Kind.GROUP,
+                group,
+                "the link does not copy the positions of share groups; set them before the promotion",
+                ShellWords.braid("queues reset", group, List.of("--topic", "TOPIC:PARTITION", "--to", "OFFSET")));
+        if (!stable) {
+            sink.onNote(note);
+        } else if (mayReadWantedTopics(group)) {
+            sink.onShareGroup(note);
+        }
+    }
+
+    private boolean mayReadWantedTopics(String shareGroup) {
+        return SourceCalls.awaitUnless(
+                        "read the positions of group " + shareGroup,
+                        admin.listShareGroupOffsets(Map.of(shareGroup, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(shareGroup),
+                        error -> true)
+                .map(positions ->
+                        positions.isEmpty() || positions.keySet().stream().anyMatch(one -> sink.wants(one.topic())))
+                .orElse(true);
     }
 
     /** Names the partitions, because a request for all offsets omits a partition whose first commit is pending. */
@@ -229,16 +252,15 @@ final class KafkaOffsets {
 
     private void deliver(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
         List<SourceOffset> list = new ArrayList<>();
-        offsets.forEach((partition, offset) -> {
-            if (offset != null) {
-                list.add(
-                        new SourceOffset(partition.topic(), partition.partition(), offset.offset(), offset.metadata()));
-            }
-        });
+        offsets.forEach((partition, offset) -> list.add(
+                offset == null
+                        ? SourceOffset.absent(partition.topic(), partition.partition())
+                        : new SourceOffset(
+                                partition.topic(), partition.partition(), offset.offset(), offset.metadata())));
         sink.onOffsets(group, list);
     }
 
     private void note(String group, String message) {
-        sink.onNote(new SyncNote(SyncNote.Kind.GROUP, group, message, ""));
+        sink.onNote(new SyncNote(SyncNote.Kind.GROUP, group, message, "").asGap());
     }
 }

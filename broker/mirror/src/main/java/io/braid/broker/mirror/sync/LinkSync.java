@@ -13,8 +13,10 @@ public interface LinkSync extends AutoCloseable {
     /**
      * Reads the source's topics once more, after this call, and copies new topics, partitions and settings, and then
      * ACLs and quotas. Call it before a promotion checks the lag.
+     *
+     * @return the gaps among all topics of the link; a gap without a subject may concern any topic
      */
-    CompletableFuture<Void> discover();
+    CompletableFuture<List<SyncNote>> discover();
 
     /**
      * Copies the group offsets of topics for the last time, from all groups, waiting for offsets that a transaction at

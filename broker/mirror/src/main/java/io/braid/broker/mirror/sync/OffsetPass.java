@@ -6,6 +6,7 @@ import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
@@ -27,7 +29,9 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private static final int MAX_DEFERRED_BYTES = 8 << 20;
     private static final int OFFSET_BYTES = 100;
 
-    private record Key(String groupId, String topic, int partition) {}
+    private static final int MAX_REREADS = 10_000;
+
+    record Key(String groupId, String topic, int partition) {}
 
     /** An offset of a partition that the link copies. */
     private record Copied(Key key, SourceOffset source, TopicImage topic) {}
@@ -38,9 +42,16 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private final Predicate<String> topics;
     private final boolean last;
     private final SyncNotes notes = new SyncNotes();
+    /** The notes of the catalog, which only a complete pass renews. */
+    private final SyncNotes sourceNotes = new SyncNotes();
+
+    private final LocalGroups localGroups = new LocalGroups();
+    /** The offsets to read again, because their topic was re-created and its copy has not been replaced yet. */
+    private final Set<Key> rereads = new HashSet<>();
+
     private final Map<Key, SourceOffset> batch = new LinkedHashMap<>();
 
-    /** The offsets that are ahead of the copy, or whose leader or coordinator was unavailable. */
+    /** The offsets that are ahead of the copy, or that a leader or coordinator did not accept. */
     private Map<Key, SourceOffset> deferred = new LinkedHashMap<>();
 
     private long batchBytes;
@@ -65,6 +76,10 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         return notes;
     }
 
+    SyncNotes sourceNotes() {
+        return sourceNotes;
+    }
+
     /** Returns whether the pass dropped offsets that need a retry, because there were too many. */
     boolean overflowed() {
         return overflowed;
@@ -82,6 +97,47 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         deferredBytes = 0;
         unavailable = false;
         waiting.forEach(this::add);
+        reread(List.copyOf(earlier.rereads));
+    }
+
+    /**
+     * Completes a pass that has received all offsets of the source: queues the deletion of the copied offsets that the
+     * source lacks, and notes the positions that the operator still has to set. Returns false if a coordinator was unavailable.
+     */
+    boolean compareWithLocalGroups() {
+        boolean lists = deletesOffsets();
+        if (lists && !target.list(local.id(), page -> reread(localGroups.unmatched(page, this::wantsCopy)))) {
+            return false;
+        }
+        localGroups.unpositioned().forEach(note -> notes.add(lists ? note.asGap() : note));
+        return true;
+    }
+
+    private boolean wantsCopy(String name) {
+        ClusterImage image = local.image();
+        return wants(name) && image.topic(name).filter(local.in(image)::mirrors).isPresent();
+    }
+
+    private boolean deletesOffsets() {
+        return local.image().metadataVersion() >= MetadataVersion.COPIED_OFFSET_DELETION;
+    }
+
+    /** Names the offsets to the source, because a listing also omits groups for other reasons than their deletion. */
+    private void reread(List<Key> keys) {
+        Map<String, List<TopicPartition>> byGroup = new LinkedHashMap<>();
+        keys.forEach(key -> byGroup.computeIfAbsent(key.groupId(), id -> new ArrayList<>())
+                .add(new TopicPartition(key.topic(), key.partition())));
+        catalog.offsets(byGroup, new SourceCatalog.OffsetSink() {
+            @Override
+            public void onOffsets(String groupId, List<SourceOffset> offsets) {
+                OffsetPass.this.onOffsets(groupId, offsets);
+            }
+
+            @Override
+            public void onNote(SyncNote note) {
+                // The source also denies access to groups that exist only here.
+            }
+        });
     }
 
     @Override
@@ -92,10 +148,8 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     @Override
     public List<String> copiedTopics(int limit) {
         ClusterImage image = local.image();
-        MirrorLink link = local.in(image);
         return image.topicNames("", "").stream()
-                .filter(name ->
-                        wants(name) && image.topic(name).filter(link::mirrors).isPresent())
+                .filter(this::wantsCopy)
                 .limit(limit)
                 .toList();
     }
@@ -106,15 +160,22 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
             return;
         }
         for (SourceOffset offset : offsets) {
-            if (offset.offset() >= 0 && offset.partition() >= 0 && wants(offset.topic())) {
-                add(new Key(groupId, offset.topic(), offset.partition()), offset);
+            if ((!offset.isAbsent() || deletesOffsets()) && offset.partition() >= 0 && wants(offset.topic())) {
+                Key key = new Key(groupId, offset.topic(), offset.partition());
+                localGroups.onSourceOffset(key);
+                add(key, offset);
             }
         }
     }
 
     @Override
     public void onNote(SyncNote note) {
-        notes.add(note);
+        sourceNotes.add(note);
+    }
+
+    @Override
+    public void onShareGroup(SyncNote note) {
+        localGroups.expectShareGroup(note);
     }
 
     private void add(Key key, SourceOffset offset) {
@@ -140,9 +201,15 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         Map<String, List<CopyOffsetsRequest.Offset>> clamped = new LinkedHashMap<>();
         for (int i = 0; i < offsets.size(); i++) {
             Copied one = offsets.get(i);
-            OffsetRules.clamp(one.source(), one.topic(), ranges.get(i))
-                    .ifPresent(clamped.computeIfAbsent(one.key().groupId(), id -> new ArrayList<>())::add);
-            checkRange(one, ranges.get(i));
+            List<CopyOffsetsRequest.Offset> ofGroup =
+                    clamped.computeIfAbsent(one.key().groupId(), id -> new ArrayList<>());
+            if (one.source().isAbsent()) {
+                ofGroup.add(new CopyOffsetsRequest.Offset(
+                        one.topic().id(), one.key().partition(), CopyOffsetsRequest.Offset.DELETED, ""));
+            } else {
+                OffsetRules.clamp(one.source(), one.topic(), ranges.get(i)).ifPresent(ofGroup::add);
+                checkRange(one, ranges.get(i));
+            }
         }
         List<CopyOffsetsRequest.Group> groups = new ArrayList<>();
         clamped.forEach((groupId, ofGroup) -> groups.add(new CopyOffsetsRequest.Group(groupId, ofGroup)));
@@ -150,9 +217,10 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         Set<String> failed = new HashSet<>();
         for (int i = 0; i < groups.size(); i++) {
             report(groups.get(i).groupId(), results.get(i));
-            if (results.get(i).outcome() == Outcome.RETRY) {
+            Outcome outcome = results.get(i).outcome();
+            unavailable |= outcome == Outcome.RETRY;
+            if (last ? outcome == Outcome.RETRY : outcome != Outcome.COPIED) {
                 failed.add(groups.get(i).groupId());
-                unavailable = true;
             }
         }
         offsets.stream()
@@ -168,11 +236,14 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         batch.forEach((key, offset) -> {
             Optional<TopicImage> topic = image.topic(key.topic());
             if (topic.isPresent() && !link.mirrors(topic.get())) {
+                if (last && topic.get().isView() && !offset.isAbsent()) {
+                    localGroups.expectViewOffsets(key.groupId(), key.topic());
+                }
                 return;
             }
             if (topic.isPresent() && key.partition() < topic.get().partitionCount()) {
                 offsets.add(new Copied(key, offset, topic.get()));
-            } else if (!last) {
+            } else if (!last && !offset.isAbsent()) {
                 defer(key, offset);
             }
         });
@@ -181,9 +252,20 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         List<String> names =
                 offsets.stream().map(one -> one.key().topic()).distinct().toList();
         Pages.of(names, KafkaCatalog.PAGE).forEach(page -> ids.putAll(catalog.topicIds(page)));
-        offsets.removeIf(one -> !ids.containsKey(one.key().topic())
-                || !TopicDiscovery.isSourceOf(ids.get(one.key().topic()), one.topic()));
-        return offsets;
+        List<Copied> matching = new ArrayList<>();
+        for (Copied one : offsets) {
+            Uuid id = ids.get(one.key().topic());
+            if (id != null && TopicDiscovery.isSourceOf(id, one.topic())) {
+                matching.add(one);
+            } else if (id != null && !last && !one.source().isAbsent()) {
+                if (rereads.size() < MAX_REREADS) {
+                    rereads.add(one.key());
+                } else {
+                    overflowed = true;
+                }
+            }
+        }
+        return matching;
     }
 
     private void checkRange(Copied one, Range range) {
@@ -215,27 +297,28 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private void report(String groupId, Result result) {
         switch (result.outcome()) {
             case HAS_MEMBERS ->
-                notes.add(
+                notes.addGap(
                         Kind.GROUP,
                         groupId,
-                        "its offsets are not copied while it has members or is a share group on this cluster",
+                        "its offsets are not copied while it has members or is a share group on this cluster; stop its"
+                                + " members here",
                         "");
             case COMMITTED_HERE ->
-                notes.add(
+                notes.addGap(
                         Kind.GROUP,
                         groupId,
                         "keeps offsets that it committed on this cluster, although the source's are ahead; to follow"
                                 + " the source again, delete them before the promotion",
                         ShellWords.braid("groups delete-offsets", groupId, List.of("--topic=" + result.topic())));
             case METADATA_TOO_LARGE ->
-                notes.add(
+                notes.addGap(
                         Kind.GROUP,
                         groupId,
                         "its offsets for " + result.topic() + " were copied without their metadata, which exceeds"
                                 + " offset.metadata.max.bytes; raise that setting",
                         "");
             case NO_MEMORY ->
-                notes.add(
+                notes.addGap(
                         Kind.GROUP,
                         groupId,
                         "its offsets for " + result.topic() + " do not fit in the coordinator's budget; the"

@@ -15,6 +15,7 @@ final class OffsetSync {
     private final LocalLink local;
     private final OffsetTarget target;
     private SyncNotes notes = new SyncNotes();
+    private SyncNotes sourceNotes = new SyncNotes();
     private boolean overflowed;
 
     /** The previous pass, or null if the next round must read everything. */
@@ -31,7 +32,7 @@ final class OffsetSync {
 
     /** Returns whether only a complete round will retry all offsets that could not be copied. */
     boolean needsCompleteRound() {
-        return overflowed;
+        return overflowed || !sourceNotes.gaps().isEmpty();
     }
 
     /** Makes the next round read everything. */
@@ -55,12 +56,20 @@ final class OffsetSync {
             throw e;
         }
         pass.flush();
+        boolean compared = !complete || pass.compareWithLocalGroups();
+        pass.flush();
         if (complete) {
-            notes = pass.notes();
+            sourceNotes = pass.sourceNotes();
         } else {
-            pass.notes().list().forEach(notes::add);
+            sourceNotes.addAll(pass.sourceNotes());
         }
-        overflowed = pass.overflowed() || (overflowed && !complete);
+        // Each pass retries the offsets that were not copied, and so renews their notes, unless it has dropped some.
+        if (overflowed && !complete) {
+            pass.notes().addAll(notes);
+        }
+        notes = pass.notes();
+        notes.addAll(sourceNotes);
+        overflowed = pass.overflowed() || !compared || (overflowed && !complete);
         previous = pass;
         return complete;
     }
@@ -71,15 +80,20 @@ final class OffsetSync {
         OffsetPass pass = new OffsetPass(local, target, catalog, topics.and(local.in(local.image())::selects), true);
         catalog.offsets(true, true, pass);
         pass.flush();
-        for (int attempt = 0; pass.unavailable(); attempt++) {
+        boolean compared = false;
+        for (int attempt = 0; ; attempt++) {
+            compared = compared || pass.compareWithLocalGroups();
+            pass.flush();
+            if (compared && !pass.unavailable()) {
+                pass.notes().addAll(pass.sourceNotes());
+                return pass.notes().list();
+            }
             if (attempt == ATTEMPTS || pass.overflowed()) {
                 throw new SyncException("cannot copy all group offsets, because a leader or group coordinator of this"
                         + " cluster is unavailable");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
             pass.retry(pass);
-            pass.flush();
         }
-        return pass.notes().list();
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -44,6 +45,11 @@ public interface SourceCatalog extends AutoCloseable {
 
         /** Reports a group that cannot be read for a lasting reason, such as a missing permission. */
         void onNote(SyncNote note);
+
+        /** Reports a share group that reads wanted topics. Only a stable read determines that. */
+        default void onShareGroup(SyncNote note) {
+            onNote(note);
+        }
     }
 
     /**
@@ -90,6 +96,9 @@ public interface SourceCatalog extends AutoCloseable {
      * @return whether every offset was passed
      */
     boolean offsets(boolean all, boolean stable, OffsetSink sink);
+
+    /** Passes the offsets of some partitions, given by group, to the sink, including {@linkplain SourceOffset#absent absent} ones. */
+    void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink);
 
     @Override
     default void close() {}

@@ -7,6 +7,7 @@ import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.protocol.text.ControlCharacters;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -110,9 +111,15 @@ final class SyncRounds implements AutoCloseable {
         return 0;
     }
 
-    void discover() {
+    List<SyncNote> discover() {
         topicRounds.run();
         accessRounds.run();
+        List<SyncNote> gaps = new ArrayList<>(topics.notes().gaps());
+        if (topics.notes().hasDroppedGaps()) {
+            gaps.add(new SyncNote(SyncNote.Kind.TOPIC, "", "more than " + SyncNotes.MAX_GAPS + " were not copied", "")
+                    .asGap());
+        }
+        return gaps;
     }
 
     List<SyncNote> finishOffsets(Predicate<String> selected) {

@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.sync;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The outcome of a link's latest rounds.
@@ -20,5 +21,16 @@ public record SyncStatus(
 
     public SyncStatus {
         notes = List.copyOf(notes);
+    }
+
+    /** Returns the error and the kinds of item that are missing here. Names no topic or group, which not every caller may see. */
+    public List<String> problems() {
+        Stream<String> gaps = notes.stream()
+                .filter(SyncNote::gap)
+                .map(SyncNote::kind)
+                .distinct()
+                .map(kind -> "some " + kind.label() + "s of the source are missing or incomplete here; see the notes");
+        return Stream.concat(Stream.of(error).filter(one -> !one.isEmpty()), gaps)
+                .toList();
     }
 }

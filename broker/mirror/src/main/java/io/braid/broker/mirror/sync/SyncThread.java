@@ -43,11 +43,8 @@ final class SyncThread implements LinkSync {
     }
 
     @Override
-    public CompletableFuture<Void> discover() {
-        return request(() -> {
-            rounds.discover();
-            return null;
-        });
+    public CompletableFuture<List<SyncNote>> discover() {
+        return request(rounds::discover);
     }
 
     @Override

@@ -28,6 +28,9 @@ final class TopicSync {
     private final SortedSet<String> retries = new TreeSet<>();
 
     private boolean retriesOverflowed;
+    /** The first topics that the previous round created or changed. The difference of two images omits one that was soon deleted. */
+    private final List<String> recent = new ArrayList<>();
+
     private final RuleSync rules;
     private final ViewSync views;
     private final Orphans orphans;
@@ -106,6 +109,13 @@ final class TopicSync {
 
     /** Schedules locally deleted topics to be copied again, and returns false if there are too many to remember. */
     private boolean retryDeletedHere(MirrorLink link, ImageChanges changes) {
+        if (link.generation() != local.in(previous).generation()) {
+            if (recent.size() == MAX_RETRIES) {
+                return false;
+            }
+            ClusterImage image = local.image();
+            recent.stream().filter(name -> image.topic(name).isEmpty()).forEach(name -> retries.add(name));
+        }
         for (TopicImage deleted : changes.topicsDeleted()) {
             if (link.selects(deleted.name())
                     && !orphans.hasDeleted(deleted)
@@ -138,6 +148,7 @@ final class TopicSync {
             this.catalog = catalog;
             this.localNames = localNames;
             retries.clear();
+            recent.clear();
         }
 
         void apply(List<SourceTopic> topics) {
@@ -169,6 +180,8 @@ final class TopicSync {
                 for (int i = 0; i < step.topics().size(); i++) {
                     if (!items.get(i).ok()) {
                         onRejected(step.topics().get(i), items.get(i));
+                    } else if (recent.size() < MAX_RETRIES) {
+                        recent.add(step.topics().get(i));
                     }
                 }
             }

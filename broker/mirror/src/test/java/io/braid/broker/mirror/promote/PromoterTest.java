@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.LocalController;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.MirrorChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
@@ -24,9 +26,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,14 +39,25 @@ import org.junit.jupiter.api.Test;
 /** Runs promotions against the real controller, with pages of two partitions. */
 class PromoterTest implements PromotionCalls {
     private static final Uuid LINK = new Uuid(77, 78);
+    private static final long QUIET_MS = 5_000;
 
-    private final LocalController controller = LocalController.withOneBroker(1, "L", "h", 1);
+    private LocalController controller = LocalController.withOneBroker(1, "L", "h", 1);
     private final Map<String, Long> sourceEnds = new HashMap<>();
     private final Set<String> open = new HashSet<>();
     private final Set<String> refilled = new HashSet<>();
     private boolean sourceLost;
     private Runnable whenStopped = () -> {};
+    private List<SyncNote> topicGaps = List.of();
+    private List<SyncNote> groupGaps = List.of();
+    /** The changes that the source's feed reports; empty for a source without one. */
+    private Optional<List<TopicPartition>> changes = Optional.empty();
+
+    private long copyEnd = 10;
+    /** The number of times that the offsets were copied while the topics were stopped. */
     private int offsetSyncs;
+    /** The calls, and the topics and partitions that they name or that brokers see as changed. */
+    private int cost;
+
     private long nowMs;
 
     @BeforeEach
@@ -83,7 +98,7 @@ class PromoterTest implements PromotionCalls {
 
         assertThat(promoter.waitingFor()).contains("c-1 lags by 1");
         assertThat(controller.image().topicsWithPrefix("")).allMatch(TopicImage::acceptsCopies);
-        assertThat(offsetSyncs).isZero();
+        assertThat(link().promotions().get(0).phase()).isEqualTo(Promotion.Phase.WAITING);
     }
 
     @Test
@@ -105,7 +120,7 @@ class PromoterTest implements PromotionCalls {
 
         while (!link().finished()) {
             int step = link().promotion(id).orElseThrow().step();
-            Promoter driver = new Promoter(LINK, id, this, 2);
+            Promoter driver = new Promoter(LINK, id, this, QUIET_MS, 2);
             for (int i = 0; link().promotion(id).orElseThrow().step() == step; i++) {
                 assertThat(i).isLessThan(1_000);
                 driver.poll(controller.image(), nowMs += 1_000);
@@ -131,6 +146,125 @@ class PromoterTest implements PromotionCalls {
 
         assertThat(link().finished()).isTrue();
         assertThat(apply(new MirrorChange.DeleteLink()).ok()).isTrue();
+    }
+
+    @Test
+    void producerWhoseRecordsAreCopiedPromptlyBlocksThePromotion() {
+        Promoter promoter = promote(TopicScope.ALL, false);
+        for (int tick = 0; tick < 600; tick++) {
+            sourceEnds.put("b-0", 10L + tick / 40); // one record every 4 s
+            copyEnd = topic("b").acceptsCopies() ? sourceEnds.get("b-0") : copyEnd;
+            promoter.poll(controller.image(), nowMs += 100);
+        }
+
+        assertThat(promoter.waitingFor()).contains("a producer is still writing to b-0");
+        assertThat(link().promotions().get(0).step())
+                .as("one attempt to stop the topics")
+                .isEqualTo(2);
+        run(promoter);
+        assertThat(link().finished()).isTrue();
+    }
+
+    @Test
+    void gapsThatAppearWhileTopicsStopReturnThemToCopying() {
+        whenStopped = () -> {
+            topicGaps = List.of(new SyncNote(SyncNote.Kind.TOPIC, "a2", "missing", "").asGap());
+        };
+        Promoter promoter = promote(TopicScope.prefix("a"), false);
+        run(promoter);
+        assertThat(promoter.waitingFor()).contains("topic a2: missing");
+        assertThat(topic("a").acceptsCopies()).isTrue();
+
+        topicGaps = List.of(new SyncNote(SyncNote.Kind.TOPIC, "outside", "missing", "").asGap());
+        whenStopped = () -> {
+            groupGaps = List.of(new SyncNote(SyncNote.Kind.GROUP, "g", "skipped", "").asGap());
+        };
+        run(promoter);
+        assertThat(promoter.waitingFor()).contains("group g: skipped");
+        assertThat(topic("a").acceptsCopies()).isTrue();
+
+        run(promote(TopicScope.prefix("a"), true));
+        assertThat(link().promotions().get(0).report()).containsExactly("group g: skipped");
+        assertThat(topic("b").acceptsCopies()).isTrue();
+    }
+
+    @Test
+    void idleTopicsAddNothingToTheCost() {
+        for (String mode : List.of("unforced", "forced", "lost")) {
+            assertThat(costOfPromoting(5_000, mode))
+                    .as(mode)
+                    .isEqualTo(costOfPromoting(5, mode))
+                    .isLessThan(30);
+        }
+    }
+
+    private int costOfPromoting(int idleTopics, String mode) {
+        controller = LocalController.withOneBroker(1, "L", "h", 1);
+        createLink();
+        for (int i = 0; i < idleTopics; i++) {
+            copy("idle" + i, 1);
+        }
+        changes = Optional.of(List.of());
+        sourceLost = mode.equals("lost");
+        cost = 0;
+        run(promote(TopicScope.ALL, !mode.equals("unforced")));
+        assertThat(controller.image().topicsWithPrefix("")).noneMatch(TopicImage::isMirrored);
+        return cost;
+    }
+
+    @Test
+    void idlePartitionIsComparedIfTheFeedReportsItOrIsReset() {
+        for (boolean reset : List.of(false, true)) {
+            sourceEnds.clear();
+            changes = Optional.of(List.of());
+            whenStopped = () -> {
+                sourceEnds.put("a-1", 11L);
+                changes = reset ? Optional.empty() : Optional.of(List.of(new TopicPartition("a", 1)));
+            };
+            Promoter promoter = promote(TopicScope.ALL, false);
+
+            run(promoter);
+
+            assertThat(promoter.waitingFor()).contains("a-1 lags by 1");
+        }
+    }
+
+    @Test
+    void cancelingDuringTheQuietPeriodResumesTheCopies() {
+        Promoter promoter = promote(TopicScope.ALL, false);
+        promoter.poll(controller.image(), 0);
+        promoter.poll(controller.image(), 0);
+        assertThat(topic("a").acceptsCopies()).isFalse();
+
+        assertThat(apply(new MirrorChange.CancelPromotion(TopicScope.ALL)).value())
+                .isOne();
+
+        assertThat(controller.image().topicsWithPrefix("")).allMatch(TopicImage::acceptsCopies);
+    }
+
+    @Test
+    void promotedPrefixHasTheSameImageAsItsSnapshotAtEveryLevel() {
+        for (short level : List.of(MetadataVersion.MIRRORING, MetadataVersion.LATEST)) {
+            controller = new LocalController();
+            controller.apply(new Command.CreateCluster("local", level));
+            controller.addBroker(1, "L", "h", 1);
+            createLink();
+            for (int i = 0; i < 200; i++) {
+                copy((i % 5 == 0 ? "x" : "y") + i, i < 10 ? 40 : 1);
+            }
+            apply(new MirrorChange.SetFaults(
+                    List.of(new MirrorChange.PartitionFault(topic("x10").id(), 0, "fault"))));
+
+            run(promote(TopicScope.prefix("x"), true));
+
+            SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
+            SnapshotCodec.encode(controller.image(), decoder::accept);
+            assertThat(decoder.finish().image()).isEqualTo(controller.image());
+            assertThat(controller.image().topicsWithPrefix(""))
+                    .allMatch(topic -> topic.isMirrored() != topic.name().startsWith("x"));
+            assertThat(controller.image().sumOverTopics(shape -> shape.isMirrored() ? 0 : 1))
+                    .isEqualTo(40);
+        }
     }
 
     @Test
@@ -169,7 +303,7 @@ class PromoterTest implements PromotionCalls {
     }
 
     private Promoter promote(TopicScope scope, boolean force) {
-        return new Promoter(LINK, apply(new MirrorChange.Promote(scope, force)).value(), this, 2);
+        return new Promoter(LINK, apply(new MirrorChange.Promote(scope, force)).value(), this, QUIET_MS, 2);
     }
 
     private void run(Promoter promoter) {
@@ -192,24 +326,42 @@ class PromoterTest implements PromotionCalls {
 
     @Override
     public CompletableFuture<CommandResult> submit(Command command) {
-        return controller.submit(command);
+        ClusterImage before = controller.image();
+        CommandResult result = controller.apply(command);
+        cost += 1 + controller.image().changesSince(before).topicsChanged().size();
+        if (link().hasStopped(topic("a"))) {
+            whenStopped.run();
+        }
+        return completedFuture(result);
     }
 
     @Override
-    public CompletableFuture<Void> discover() {
-        return completedFuture(null);
+    public CompletableFuture<List<SyncNote>> discover() {
+        return completedFuture(topicGaps);
+    }
+
+    @Override
+    public CompletableFuture<Optional<List<TopicPartition>>> sourceChanges(Promotion promotion, boolean restart) {
+        cost++;
+        return sourceLost ? new CompletableFuture<>() : completedFuture(changes);
+    }
+
+    @Override
+    public CompletableFuture<Optional<List<TopicPartition>>> unsettled(
+            ClusterImage image, TopicScope scope, boolean confirm) {
+        cost++;
+        return completedFuture(Optional.of(List.of(new TopicPartition("c", 1))));
     }
 
     @Override
     public CompletableFuture<List<CopyEnd>> copyEnds(ClusterImage image, List<Partition> partitions, boolean abort) {
-        if (!partitions.get(0).topic().acceptsCopies()) {
-            whenStopped.run();
-        }
+
+        cost += partitions.size();
         if (abort) {
             partitions.forEach(one -> open.remove(one.label()));
         }
         return completedFuture(partitions.stream()
-                .map(one -> new CopyEnd(10, open.contains(one.label()) ? 1 : 0, 7, 1, ""))
+                .map(one -> new CopyEnd(copyEnd, open.contains(one.label()) ? 1 : 0, 7, 1, ""))
                 .toList());
     }
 
@@ -219,14 +371,14 @@ class PromoterTest implements PromotionCalls {
                 ? new CompletableFuture<>()
                 : completedFuture(partitions.stream()
                         .map(one -> new SourceEnd(
-                                sourceEnds.getOrDefault(one.label(), 10L), refilled.contains(one.label())))
+                                sourceEnds.getOrDefault(one.label(), copyEnd), refilled.contains(one.label())))
                         .toList());
     }
 
     @Override
-    public CompletableFuture<List<String>> finishOffsets(Predicate<String> topics) {
-        offsetSyncs++;
-        return sourceLost ? new CompletableFuture<>() : completedFuture(List.of());
+    public CompletableFuture<List<SyncNote>> finishOffsets(Predicate<String> topics) {
+        offsetSyncs += topic("a").acceptsCopies() ? 0 : 1;
+        return sourceLost ? new CompletableFuture<>() : completedFuture(groupGaps);
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** The metadata of a cluster with one broker and one link, and a source that tests edit directly. */
@@ -178,5 +179,18 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
     @Override
     public boolean hidesTopics() {
         return !byChange;
+    }
+
+    @Override
+    public void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink) {
+        partitions.forEach((group, named) -> sink.onOffsets(
+                group,
+                named.stream()
+                        .map(one -> offsets.getOrDefault(group, List.of()).stream()
+                                .filter(offset ->
+                                        offset.topic().equals(one.topic()) && offset.partition() == one.partition())
+                                .findFirst()
+                                .orElse(SourceOffset.absent(one.topic(), one.partition())))
+                        .toList()));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.broker.peer.LinkOffsetsResponse;
 import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import java.util.ArrayDeque;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +27,7 @@ class OffsetSyncTest {
     private final Queue<Result> results = new ArrayDeque<>();
     private Range range = new Range(400, 1000);
     private int largestBatch;
+    private List<LinkOffsetsResponse.Group> localGroups = List.of();
 
     private final OffsetSync sync = new OffsetSync(cluster.local, new OffsetTarget() {
         @Override
@@ -38,7 +42,14 @@ class OffsetSyncTest {
             if (result.equals(Result.COPIED)) {
                 groups.forEach(group -> group.offsets().forEach(one -> committed.put(group.groupId(), one.offset())));
             }
+            committed.values().removeIf(offset -> offset == CopyOffsetsRequest.Offset.DELETED);
             return Collections.nCopies(groups.size(), result);
+        }
+
+        @Override
+        public boolean list(Uuid linkId, Consumer<List<LinkOffsetsResponse.Group>> pages) {
+            pages.accept(localGroups);
+            return true;
         }
     });
 
@@ -110,6 +121,52 @@ class OffsetSyncTest {
 
         assertThat(committed).isEqualTo(Map.of("g", 1000L));
         assertThat(notes).singleElement().extracting(SyncNote::text).asString().contains("the copy ends at 1000");
+    }
+
+    @Test
+    void offsetsThatTheSourceDeletedAreDeletedUnlessTheirTopicIsGoneToo() {
+        cluster.put("gone", 1);
+        cluster.syncTopics();
+        commit("g", "t", 700);
+        commit("h", "gone", 700);
+        sync.run(cluster);
+        localGroups = List.of(
+                new LinkOffsetsResponse.Group("g", false, List.of(new TopicPartition("t", 0))),
+                new LinkOffsetsResponse.Group("h", false, List.of(new TopicPartition("gone", 0))));
+        cluster.offsets.clear();
+        cluster.topics.remove("gone");
+
+        sync.run(cluster);
+
+        assertThat(committed).containsOnlyKeys("h");
+    }
+
+    @Test
+    void skippedGroupIsAGapUntilItsMembersLeave() {
+        cluster.byChange = true;
+        commit("g", "t", 700);
+        results.add(new Result(Outcome.HAS_MEMBERS, "t"));
+        sync.run(cluster);
+        assertThat(sync.notes().gaps()).hasSize(1);
+
+        sync.run(cluster);
+        assertThat(sync.notes().list()).isEmpty();
+        assertThat(committed).containsEntry("g", 700L);
+    }
+
+    @Test
+    void offsetOfARecreatedTopicWaitsForTheNewCopy() {
+        cluster.byChange = true;
+        cluster.topics.remove("t");
+        cluster.put("t", 1);
+        commit("g", "t", 700);
+        sync.run(cluster);
+        cluster.deleteLocal("t");
+        cluster.syncTopics();
+
+        sync.run(cluster);
+
+        assertThat(committed).containsEntry("g", 700L);
     }
 
     @Test

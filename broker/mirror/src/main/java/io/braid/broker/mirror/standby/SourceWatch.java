@@ -1,0 +1,77 @@
+package io.braid.broker.mirror.standby;
+
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.mirror.source.SourceSettings;
+import io.braid.image.MirrorLink;
+import io.braid.image.TopicScope;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reports the partitions that change at a Braid source from one moment on, without listing the others. Owned by one thread; blocks. */
+public final class SourceWatch implements AutoCloseable {
+    private static final long CURRENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record Round(boolean current, boolean reset, List<TopicPartition> changes) {}
+
+    private final FeedSession session;
+    private final FeedRounds rounds;
+
+    private SourceWatch(FeedSession session) {
+        this.session = session;
+        this.rounds = new FeedRounds(
+                FeedApis.PARTITION_CHANGES,
+                session.prefixes(),
+                session.brokers(),
+                session.loop(),
+                broker -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Returns a watch, or empty if the link cannot use the source's feeds. */
+    public static Optional<SourceWatch> open(MirrorLink link, SourceSettings settings) {
+        return FeedSession.open(link, settings).map(SourceWatch::new);
+    }
+
+    /**
+     * Returns the partitions of a scope that changed between the previous call and this one, or empty if they are unknown.
+     *
+     * @param first whether the call only starts the watch
+     */
+    public Optional<List<TopicPartition>> read(TopicScope scope, boolean first) {
+        Set<TopicPartition> changed = new HashSet<>();
+        long startNs = System.nanoTime();
+        do {
+            Round round = session.call(
+                    "read the changed partitions", () -> rounds.run().thenApply(this::take));
+            if (round.reset() && !first) {
+                break;
+            }
+            round.changes().stream().filter(one -> scope.contains(one.topic())).forEach(changed::add);
+            if (round.current()) {
+                return Optional.of(List.copyOf(changed));
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        } while (System.nanoTime() - startNs < CURRENT_TIMEOUT_NS && changed.size() < FeedRounds.MAX_WAITING);
+        return Optional.empty();
+    }
+
+    private Round take(boolean current) {
+        return new Round(
+                current,
+                rounds.positions().takeResets(),
+                rounds.take().stream()
+                        .map(change -> new TopicPartition(change.topic(), change.partition()))
+                        .toList());
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,186 @@
+package io.braid.cli.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
+import io.braid.cli.console.ExitCode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the commands name every gap before a promotion. Each test has its own link and prefix. */
+@Timeout(300)
+class PromotionTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private static TestNode source;
+    private static TestNode target;
+    private static Admin sourceAdmin;
+    private static Admin targetAdmin;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        source = TestNode.start(data.resolve("source"));
+        target = TestNode.start(data.resolve("target"), "mirror.promotion.quiet.ms", "0");
+        sourceAdmin = source.admin();
+        targetAdmin = target.admin();
+    }
+
+    @AfterAll
+    static void stop() {
+        targetAdmin.close();
+        sourceAdmin.close();
+        target.close();
+        source.close();
+    }
+
+    @Test
+    void missingTopicFailsTheStatusTheHealthCheckAndThePromotion() {
+        succeed(source, "topics create clash.a");
+        succeed(source, "topics create clash.b");
+        succeed(target, "topics create clash.b");
+        createLink("clash");
+
+        awaitObstacle("clash", "topic clash.b: not copied");
+        assertThat(run(target, "mirror status clash").code()).isEqualTo(ExitCode.FAILED);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            CommandLineRun health = run(target, "health");
+            assertThat(health.out()).contains("braid mirror status clash");
+            assertThat(health.code()).isEqualTo(ExitCode.FAILED);
+        });
+
+        assertThat(succeed(target, "mirror promote clash --topic clash.b --force"))
+                .contains("clash.b was not copied");
+        succeed(target, "mirror promote clash");
+        succeed(target, "mirror status clash");
+    }
+
+    @Test
+    void promotionWaitsForThePositionsOfAllGroups() throws Exception {
+        succeed(source, "topics create read.topic");
+        succeed(source, "topics create read.view --config view.of=read.t");
+        write("read.topic", 0);
+        createLink("read");
+        awaitComplete("read");
+        commit(targetAdmin, "a-behind", "read.topic", 0);
+        commit(sourceAdmin, "a-behind", "read.topic", 1);
+        commit(sourceAdmin, "b-viewer", "read.view", 0);
+        succeed(source, "queues reset c-workers --topic read.topic --to earliest");
+
+        awaitObstacle("read", "group a-behind: keeps offsets");
+        succeed(target, "groups delete-offsets a-behind --topic=read.topic");
+        awaitObstacle("read", "group b-viewer: its offsets in the view");
+        succeed(target, "groups reset b-viewer --topic=read.view --to-time 1h");
+        awaitObstacle("read", "group c-workers: the link does not copy");
+        succeed(target, "queues reset c-workers --topic read.topic:0 --to 0");
+
+        succeed(target, "mirror promote read");
+        assertThat(offsets("a-behind")).containsExactly(1L);
+    }
+
+    @Test
+    void groupsAndViewsThatTheSourceDeletesAreDeletedHere() throws Exception {
+        succeed(source, "topics create drop.topic");
+        succeed(source, "topics create drop.view --config view.of=drop.t");
+        commit(sourceAdmin, "watched", "drop.topic", 0);
+        commit(sourceAdmin, "missed", "drop.topic", 0);
+        createLink("drop");
+        await().atMost(TIMEOUT)
+                .until(() -> !offsets("watched").isEmpty() && !offsets("missed").isEmpty());
+        commit(targetAdmin, "local", "drop.topic", 0);
+
+        sourceAdmin.deleteConsumerGroups(List.of("watched")).all().get();
+        succeed(source, "topics delete drop.view");
+        await().atMost(TIMEOUT)
+                .until(() -> offsets("watched").isEmpty()
+                        && !targetAdmin.listTopics().names().get().contains("drop.view"));
+        succeed(target, "mirror pause drop");
+        sourceAdmin.deleteConsumerGroups(List.of("missed")).all().get();
+        succeed(target, "mirror resume drop");
+        succeed(target, "mirror promote drop");
+
+        assertThat(offsets("missed")).isEmpty();
+        assertThat(offsets("local")).containsExactly(0L);
+    }
+
+    @Test
+    void largePromotionFindsAnOpenTransactionAndALateRecord() throws Exception {
+        succeed(source, "topics create wide.topic --partitions 2100");
+        createLink("wide");
+        try (var producer = source.producer("transactional.id", "wide", "transaction.timeout.ms", "600000")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("wide.topic", 2_050, null, new byte[1]))
+                    .get();
+            awaitObstacle("wide", "wide.topic-2050 has an open transaction");
+            write("wide.topic", 7);
+            producer.commitTransaction();
+        }
+
+        succeed(target, "mirror promote wide");
+
+        try (var producer = target.producer()) {
+            assertThat(producer.send(new ProducerRecord<>("wide.topic", 7, null, new byte[1]))
+                            .get()
+                            .offset())
+                    .isOne();
+        }
+    }
+
+    private static void createLink(String link) {
+        succeed(target, "mirror create " + link + " --prefix " + link + ". --from " + source.bootstrap());
+    }
+
+    private static void awaitComplete(String link) {
+        await().atMost(TIMEOUT).untilAsserted(() -> succeed(target, "mirror status " + link));
+    }
+
+    private static void awaitObstacle(String link, String obstacle) {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            CommandLineRun run = run(target, "mirror promote " + link + " --timeout 1");
+            assertThat(run.code()).isEqualTo(ExitCode.FAILED);
+            assertThat(run.err()).containsSubsequence("timed out", obstacle);
+        });
+    }
+
+    private static void write(String topic, int partition) throws Exception {
+        try (var producer = source.producer()) {
+            producer.send(new ProducerRecord<>(topic, partition, null, new byte[1]))
+                    .get();
+        }
+    }
+
+    private static void commit(Admin admin, String group, String topic, long offset) throws Exception {
+        admin.alterConsumerGroupOffsets(group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset)))
+                .all()
+                .get();
+    }
+
+    private static List<Long> offsets(String group) throws Exception {
+        return targetAdmin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().values().stream()
+                .map(OffsetAndMetadata::offset)
+                .toList();
+    }
+
+    private static String succeed(TestNode node, String line) {
+        CommandLineRun run = run(node, line);
+        assertThat(run.code()).as(run.toString()).isEqualTo(ExitCode.DONE);
+        return run.out();
+    }
+
+    private static CommandLineRun run(TestNode node, String line) {
+        return CommandLineRun.of((line + " --bootstrap " + node.bootstrap()).split(" ", -1));
+    }
+}
