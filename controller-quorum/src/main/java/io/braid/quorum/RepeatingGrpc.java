@@ -40,10 +40,14 @@ public final class RepeatingGrpc implements RpcType {
         /** Longer than a follower needs to write an entry. A slower follower skips the resent duplicate. */
         private static final long RESEND_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
+        /** The number of resend intervals without progress before the first reconnect. It then doubles, for slow links. */
+        private static final int RECONNECT_AFTER_STALLS = 4;
+
         private static final Logger LOG = LoggerFactory.getLogger(RepeatingGrpc.class);
 
         private long matchIndex = Long.MIN_VALUE;
         private long lastProgressNs;
+        private int stalls;
 
         Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
             super(server, leader, follower);
@@ -61,10 +65,16 @@ public final class RepeatingGrpc implements RpcType {
             long matched = follower.getMatchIndex();
             long last = follower.getNextIndex() - 1;
             if (matched != matchIndex || last <= matched) {
+                stalls = matched == matchIndex ? stalls : 0;
                 matchIndex = matched;
                 lastProgressNs = nowNs;
             } else if (nowNs - lastProgressNs >= RESEND_AFTER_NS) {
                 lastProgressNs = nowNs;
+                if (++stalls >= RECONNECT_AFTER_STALLS && Integer.bitCount(stalls) == 1) {
+                    // Heartbeats have their own connection, so SilentVoters cannot see that the one for entries is
+                    // dead.
+                    SilentVoters.renew(getServer().getRaftServer(), follower.getId());
+                }
                 // The request needs the preceding entry; if that was purged, resending would require a snapshot.
                 if (last == 0 || last > getRaftLog().getStartIndex()) {
                     LOG.info("event=entry_sent_again voter={} index={}", follower.getId(), last);

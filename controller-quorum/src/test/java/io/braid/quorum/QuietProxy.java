@@ -6,6 +6,8 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +40,11 @@ final class QuietProxy implements AutoCloseable {
     /** Drops all further traffic on the existing connections. */
     void silence() {
         links.forEach(link -> link.silent = true);
+    }
+
+    /** Drops all further traffic on the connection that has carried the most. */
+    void silenceBusiest() {
+        Collections.max(links, Comparator.comparingLong(link -> link.carried.get())).silent = true;
     }
 
     /** Drops all further traffic to clients on the existing connections. */
@@ -99,6 +106,7 @@ final class QuietProxy implements AutoCloseable {
     private final class Link {
         private final Socket client;
         private final Socket server = new Socket();
+        private final AtomicLong carried = new AtomicLong();
         private volatile boolean silent;
         private volatile boolean responsesDropped;
 
@@ -127,6 +135,7 @@ final class QuietProxy implements AutoCloseable {
                 for (int count; (count = in.read(bytes)) >= 0; ) {
                     if (toServer) {
                         waitForLink(count);
+                        carried.addAndGet(count);
                         QuietProxy.this.toServer.addAndGet(count);
                     }
                     if (!silent && (toServer || !responsesDropped)) {

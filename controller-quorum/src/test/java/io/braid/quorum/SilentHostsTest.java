@@ -95,6 +95,20 @@ class SilentHostsTest {
                 .allMatch(node -> node.image().topic("second").isPresent()));
     }
 
+    @Test
+    void silentEntryConnectionIsReplacedWhileHeartbeatsSucceed() throws Exception {
+        startAll();
+        int follower = leader(nodes) == nodes.get(0) ? 1 : 0;
+        create(nodes, TestClusters.topics(0, 1_000, 240));
+        long version = leader(nodes).image().version();
+        TestQuorum.await("the follower lags", () -> nodes.get(follower).image().version() >= version);
+        proxies.get(follower).silenceBusiest();
+        createTopic(nodes, "first");
+        TestQuorum.await(
+                "the follower does not catch up",
+                () -> nodes.get(follower).image().topic("first").isPresent());
+    }
+
     /** No later entry is written that could reveal what the followers have. */
     @Test
     void entryWhoseResponsesWereLostIsCommitted() throws Exception {
