@@ -1,10 +1,10 @@
 package io.braid.log;
 
 import io.braid.log.entry.AppliedEntries;
+import io.braid.log.entry.ControlEntry;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
-import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.entry.ReplicatedRun;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.retention.ReclaimSignal;
@@ -70,7 +70,7 @@ final class EntryApplier {
         long at = position;
         long endBefore = active.endPosition();
         for (int i = 0; i < entries.size(); i++) {
-            byte type = entries.type(i);
+            EntryType type = entries.type(i);
             tables.onFormat(entries.counts(), nextLsn);
             tables.onEpoch(entries.leaderEpoch(i), nextLsn);
             if (type == EntryType.BATCH) {
@@ -82,11 +82,17 @@ final class EntryApplier {
                     applyBatch(endBefore, row, payload, payload.position());
                 }
                 active.rows().add(tables.partitions, row, payload, payload.position(), at + EntryHeader.SIZE);
-            } else if (type == EntryType.LOG_STARTS) {
-                applyLogStarts(endBefore, entries.payload(i), AppliedEntries.NONE);
             } else {
-                applyOther(
-                        endBefore, type, entries.idMsb(i), entries.idLsb(i), entries.partition(i), entries.offset(i));
+                applyControl(
+                        endBefore,
+                        new ControlEntry(
+                                type,
+                                entries.idMsb(i),
+                                entries.idLsb(i),
+                                entries.partition(i),
+                                entries.offset(i),
+                                entries.payload(i)),
+                        AppliedEntries.NONE);
             }
             onApplied(entries.nextLsn(i));
             at += entries.entryBytes(i);
@@ -105,7 +111,7 @@ final class EntryApplier {
         long endBefore = active.endPosition();
         for (int i = run.firstEntry(document); i < run.endEntry(document); i++) {
             int header = run.header(i);
-            byte type = EntryHeader.type(bytes, header);
+            EntryType type = EntryHeader.type(bytes, header);
             long idMsb = EntryHeader.topicIdMsb(bytes, header);
             long idLsb = EntryHeader.topicIdLsb(bytes, header);
             int partition = EntryHeader.partition(bytes, header);
@@ -127,16 +133,8 @@ final class EntryApplier {
                         start,
                         tables.partitions.nextOffset(row),
                         EntryHeader.payloadLength(bytes, header));
-            } else if (type == EntryType.LOG_STARTS) {
-                applyLogStarts(endBefore, PackedLogStarts.payloadAt(bytes, header), listener);
             } else {
-                long offset = EntryHeader.baseOffset(bytes, header);
-                if (type == EntryType.LOG_START) {
-                    listener.onLogStart(nextLsn, idMsb, idLsb, partition, offset);
-                } else if (type == EntryType.TOPIC_DELETED) {
-                    listener.onTopicDeleted(nextLsn, idMsb, idLsb);
-                }
-                applyOther(endBefore, type, idMsb, idLsb, partition, offset);
+                applyControl(endBefore, ControlEntry.at(bytes, header), listener);
             }
             onApplied(EntryHeader.nextLsn(bytes, header));
             at += run.entryBytes(i);
@@ -174,39 +172,57 @@ final class EntryApplier {
         return nextLsn;
     }
 
-    private void applyLogStarts(long endBefore, ByteBuffer payload, AppliedEntries listener) {
-        PackedLogStarts.forEach(payload, (idMsb, idLsb, partition, offset) -> {
-            listener.onLogStart(nextLsn, idMsb, idLsb, partition, offset);
-            applyOther(endBefore, EntryType.LOG_START, idMsb, idLsb, partition, offset);
-        });
+    /** Applies an entry that is not a batch. Each case first records how to undo the entry, unless it is committed. */
+    private void applyControl(long endBefore, ControlEntry entry, AppliedEntries listener) {
+        switch (entry.type()) {
+            case LOG_START, LOG_STARTS ->
+                entry.forEachLogStart((idMsb, idLsb, partition, offset) -> {
+                    listener.onLogStart(nextLsn, idMsb, idLsb, partition, offset);
+                    applyLogStart(endBefore, idMsb, idLsb, partition, offset);
+                });
+            case TOPIC_DELETED -> {
+                listener.onTopicDeleted(nextLsn, entry.idMsb(), entry.idLsb());
+                deleteTopic(endBefore, entry.idMsb(), entry.idLsb());
+            }
+            case COPY_NOTE -> {
+                int row = tables.partitions.findOrAdd(entry.idMsb(), entry.idLsb(), entry.partition());
+                tables.onCopyNote(row, entry.offset(), prepareCopy(endBefore, row));
+            }
+            case EPOCH_START -> prepareMark(endBefore);
+            case ARCHIVE_CUT -> {
+                prepareMark(endBefore);
+                tables.archive.onCut(nextLsn);
+            }
+            case ARCHIVE_CATALOG -> {
+                prepareMark(endBefore);
+                tables.archive.onCatalog(nextLsn, new ObjectName(entry.partition(), entry.idLsb()), commitLsn);
+            }
+            case BATCH, TRUNCATION -> throw new IllegalArgumentException("unexpected entry type " + entry.type());
+        }
     }
 
-    private void applyOther(long endBefore, byte type, long idMsb, long idLsb, int partition, long offset) {
+    private void applyLogStart(long endBefore, long idMsb, long idLsb, int partition, long offset) {
         boolean uncommitted = nextLsn >= commitLsn;
-        if (type == EntryType.LOG_START) {
-            if (uncommitted) {
-                int row = tables.partitions.findOrAdd(idMsb, idLsb, partition);
-                undo.onLogStart(nextLsn, endBefore, tables, row);
-            }
-            tables.onLogStart(idMsb, idLsb, partition, offset, uncommitted ? nextLsn : TransactionTable.SETTLED);
-            reclaim.raise();
-        } else if (type == EntryType.TOPIC_DELETED) {
-            if (uncommitted) {
-                undo.deleteTopic(nextLsn, endBefore, tables, idMsb, idLsb);
-            } else {
-                tables.onTopicDeleted(idMsb, idLsb);
-            }
-            reclaim.raise();
-        } else if (type == EntryType.COPY_NOTE) {
-            int row = tables.partitions.findOrAdd(idMsb, idLsb, partition);
-            tables.onCopyNote(row, offset, prepareCopy(endBefore, row));
-        } else if (uncommitted) {
-            undo.onOther(nextLsn, endBefore);
+        if (uncommitted) {
+            undo.onLogStart(nextLsn, endBefore, tables, tables.partitions.findOrAdd(idMsb, idLsb, partition));
         }
-        if (type == EntryType.ARCHIVE_CUT) {
-            tables.archive.onCut(nextLsn);
-        } else if (type == EntryType.ARCHIVE_CATALOG) {
-            tables.archive.onCatalog(nextLsn, new ObjectName(partition, idLsb), commitLsn);
+        tables.onLogStart(idMsb, idLsb, partition, offset, uncommitted ? nextLsn : TransactionTable.SETTLED);
+        reclaim.raise();
+    }
+
+    private void deleteTopic(long endBefore, long idMsb, long idLsb) {
+        if (nextLsn >= commitLsn) {
+            undo.deleteTopic(nextLsn, endBefore, tables, idMsb, idLsb);
+        } else {
+            tables.onTopicDeleted(idMsb, idLsb);
+        }
+        reclaim.raise();
+    }
+
+    /** Makes the next entry, which changes no partition, undoable unless it is committed. */
+    private void prepareMark(long endBefore) {
+        if (nextLsn >= commitLsn) {
+            undo.onMark(nextLsn, endBefore);
         }
     }
 

@@ -114,7 +114,7 @@ final class LogAppender {
     }
 
     /** A cut is the first entry of the leader's segment, so it is also the first entry of a replicated run. */
-    private void rollAtCut(byte firstType) {
+    private void rollAtCut(EntryType firstType) {
         Segment active = tail.active();
         if (firstType == EntryType.ARCHIVE_CUT && active != null && active.endLsn() > active.firstLsn()) {
             tail.rollEarly(active.ordinal());
@@ -171,7 +171,9 @@ final class LogAppender {
         }
         Segment active = tail.active();
         long nextLsn = applier.nextLsn();
-        active.file().recent().onWrite(position - SegmentWriter.FRAME_BYTES, System.nanoTime());
+        active.file()
+                .recent()
+                .onWrite(position - SegmentWriter.FRAME_BYTES, context.clock().nowNs());
         active.endsAt(nextLsn, tail.writer().endPosition());
         views.invalidate();
         flusher.onAppended(nextLsn, LogPosition.of(active.ordinal(), active.endPosition()), bytes);

@@ -7,6 +7,7 @@ import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.copy.SnapshotSwitch;
 import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.LogFullException;
@@ -17,8 +18,10 @@ import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
 import io.braid.log.merge.MergeBudget;
 import io.braid.log.state.StateBudget;
+import io.braid.log.write.NativeDriver;
 import io.braid.log.write.PagesAhead;
 import io.braid.log.write.SegmentWriter;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -28,7 +31,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,6 @@ public final class LogDirectory implements AutoCloseable {
     private final FileChannel lockChannel;
     private final Uuid directoryId;
     private final boolean cleanStart;
-    private final SecureRandom random = new SecureRandom();
     private final Map<Integer, SharedLog> open = new ConcurrentHashMap<>();
     private final Set<Integer> recovered = ConcurrentHashMap.newKeySet();
     private final MergeBudget mergeBudget;
@@ -96,15 +97,26 @@ public final class LogDirectory implements AutoCloseable {
     /** Like {@link #open(Path, LogConfig, LogListener)}, but reads sealed segments and their indexes from {@code store}. */
     public static LogDirectory open(Path dir, LogConfig config, LogListener events, SegmentStore store)
             throws LogDirectoryException {
+        return open(dir, config, events, store, NodeRuntime.SYSTEM, new NativeDriver());
+    }
+
+    /**
+     * Opens a directory on any file system. Its logs start no threads, and use only this runtime and driver.
+     *
+     * @param driver the driver for the file system of {@code dir}
+     */
+    public static LogDirectory open(
+            Path dir, LogConfig config, LogListener events, SegmentStore store, NodeRuntime runtime, DiskDriver driver)
+            throws LogDirectoryException {
         FileChannel lock = null;
         try {
-            Files.createDirectories(dir.resolve("shards"));
+            DurableFiles.createDirectories(dir.resolve("shards"));
             lock = lock(dir);
             SnapshotSwitch.recover(dir.resolve("shards"));
-            Uuid id = readOrCreateId(dir);
+            Uuid id = readOrCreateId(dir, runtime);
             boolean clean = Files.deleteIfExists(dir.resolve(CLEAN_FILE));
             DurableFiles.force(dir);
-            DirectoryState state = new DirectoryState(dir, config, events);
+            DirectoryState state = new DirectoryState(dir, config, events, runtime, driver);
             state.pollSpace();
             return new LogDirectory(state, events, store, lock, id, clean);
         } catch (IOException e) {
@@ -147,10 +159,11 @@ public final class LogDirectory implements AutoCloseable {
         return channel;
     }
 
-    private static Uuid readOrCreateId(Path dir) throws IOException, LogDirectoryException {
+    private static Uuid readOrCreateId(Path dir, NodeRuntime runtime) throws IOException, LogDirectoryException {
         Path file = dir.resolve(DirectoryState.PROPERTIES_FILE);
         if (!Files.exists(file)) {
-            Uuid id = Uuid.randomUuid();
+            DurableFiles.createDirectories(dir);
+            Uuid id = runtime.randomUuid();
             CheckedProperties.write(
                     file, Map.of("version", String.valueOf(VERSION), REVISION, "1", "directory.id", id.toString()));
             return id;
@@ -193,11 +206,11 @@ public final class LogDirectory implements AutoCloseable {
      */
     public SharedLog open(int shardId) throws IOException {
         checkNotOpen(shardId);
-        LogFiles files = new LogFiles(shardPath(shardId), store);
+        LogFiles files = new LogFiles(shardPath(shardId), store, state.runtime().random());
         SharedLog log = new SharedLog(
                 new LogContext(shardId, files, events, state),
                 mergeBudget,
-                random.nextLong(),
+                state.runtime().random().nextLong(),
                 clean -> onClosed(shardId, clean));
         open.put(shardId, log);
         recovered.add(shardId);
@@ -272,8 +285,13 @@ public final class LogDirectory implements AutoCloseable {
         Path queue = Files.createDirectories(files.queue(0));
         long bytes = SegmentWriter.HEAD_BYTES + SegmentWriter.TAIL_BYTES;
         try {
-            Preallocation.allocate(SegmentWriter.preallocatedFile(queue, 0), bytes, SegmentWriter.fileBytes(bytes));
-            try (SegmentWriter writer = new SegmentWriter(queue, 0, new PagesAhead(false))) {
+            Preallocation.allocate(
+                    state.driver(), SegmentWriter.preallocatedFile(queue, 0), bytes, SegmentWriter.fileBytes(bytes));
+            try (SegmentWriter writer = new SegmentWriter(
+                    state.driver(),
+                    queue,
+                    0,
+                    new PagesAhead(false, state.runtime().clock()))) {
                 writer.start(0, bytes, files).release();
             }
         } finally {

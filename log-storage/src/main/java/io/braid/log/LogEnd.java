@@ -6,6 +6,7 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.files.LogContext;
+import io.braid.log.files.Preallocation;
 import io.braid.log.index.ActiveIndex;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
@@ -21,7 +22,6 @@ import io.braid.log.write.WriteRate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
@@ -206,35 +206,40 @@ final class LogEnd {
         if (LogPosition.MAX_POSITION - wanted < SegmentWriter.TAIL_BYTES) {
             throw new IllegalArgumentException("an append of " + bytes + " bytes does not fit into a segment");
         }
-        Path in = writer == null ? createQueue() : queue;
         long small = Math.min(wanted, roomFor(bytes) + SMALL_SEGMENT_BYTES);
         try {
-            return prepare(in, wanted, Math.min(wanted, Math.max(roomFor(bytes), WriteRate.MIN_AHEAD_BYTES)));
+            return allocate(wanted, Math.min(wanted, Math.max(roomFor(bytes), WriteRate.MIN_AHEAD_BYTES)));
         } catch (LogFullException e) {
             context.directory().pollSpace();
         }
         try {
-            return prepare(in, small, small);
+            return allocate(small, small);
         } catch (LogFullException e) {
             if (freesSpace && context.directory().releaseReserve()) {
-                return prepare(in, small, small);
+                return allocate(small, small);
             }
             throw e;
         }
     }
 
-    private NextSegment prepare(Path in, long bytes, long allocatedBytes) throws IOException {
+    private NextSegment allocate(long bytes, long allocatedBytes) throws IOException {
+        Path in = writer == null ? createQueue() : queue;
         SegmentPreallocator.NextFile file = new SegmentPreallocator.NextFile(in, bytes, allocatedBytes);
         return new NextSegment(in, nextOrdinal, preallocator.take(file, nextOrdinal));
     }
 
     private Path createQueue() throws IOException {
-        if (!context.files().exists()) {
-            logTag = context.files().readOrCreateTag(context.shard(), new SecureRandom().nextInt());
+        try {
+            if (!context.files().exists()) {
+                logTag = context.files()
+                        .readOrCreateTag(context.shard(), context.random().nextInt());
+            }
+            Path created = context.files().queue(nextOrdinal);
+            Files.createDirectories(created);
+            return created;
+        } catch (IOException e) {
+            throw Preallocation.isNoSpace(e) ? new LogFullException("no space for a queue: " + e.getMessage()) : e;
         }
-        Path created = context.files().queue(nextOrdinal);
-        Files.createDirectories(created);
-        return created;
     }
 
     private static long roomFor(long bytes) {
@@ -265,11 +270,14 @@ final class LogEnd {
         if (newQueue) {
             queue = next.queue();
             writer = new SegmentWriter(
-                    queue, next.ordinal(), new PagesAhead(context.config().flush() != FlushMode.GROUP));
+                    context.directory().driver(),
+                    queue,
+                    next.ordinal(),
+                    new PagesAhead(context.config().flush() != FlushMode.GROUP, context.clock()));
         }
         SegmentFile file = writer.start(next.ordinal(), next.space().capacityBytes(), context.files());
         flusher.onStarted(file, newQueue ? List.of(context.files().directory(), queue) : List.of(queue));
-        active = Segment.unindexed(next.ordinal(), nextLsn, file);
+        active = Segment.unindexed(next.ordinal(), nextLsn, file, context.clock());
         active.firstAppendMs(nowMs);
         segments.add(active);
         nextOrdinal++;

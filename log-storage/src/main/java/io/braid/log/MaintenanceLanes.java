@@ -397,7 +397,10 @@ final class MaintenanceLanes {
     private void sealAll(BiConsumer<Segment, SegmentInfo> onSealed) throws IOException {
         for (Segment segment : log.segments().all()) {
             if (segment.inMemory() != null) {
-                onSealed.accept(segment, writeIndex(segment, log.segments().list(), System.currentTimeMillis()));
+                onSealed.accept(
+                        segment,
+                        writeIndex(
+                                segment, log.segments().list(), context.clock().wallMs()));
             }
         }
     }

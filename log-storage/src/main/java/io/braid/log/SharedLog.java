@@ -104,7 +104,8 @@ public final class SharedLog implements AutoCloseable {
                 context.shard(),
                 context.events(),
                 context.directory()::onFailed,
-                context.files().flushMark());
+                context.files().flushMark(),
+                context.clock());
         this.tail = new LogEnd(context, flusher, preallocator);
         this.applier = new EntryApplier(reclaim);
         this.views = new LogViews(tail, applier);

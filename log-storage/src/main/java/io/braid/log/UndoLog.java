@@ -1,6 +1,5 @@
 package io.braid.log;
 
-import io.braid.log.entry.EntryType;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
 import io.braid.protocol.records.BatchHeader;
@@ -52,6 +51,18 @@ final class UndoLog {
 
     private static final long NO_PRODUCER = Long.MIN_VALUE;
 
+    private static final Change[] CHANGES = Change.values();
+
+    /** The layout of a record. */
+    private enum Change {
+        BATCH,
+        COPY,
+        LOG_START,
+        TOPIC_DELETED,
+        /** An entry that {@link LogTables#truncate} reverts by its LSN. */
+        MARK
+    }
+
     private long[] ring = new long[INITIAL_ENTRIES * LONGS];
     private int capacity = INITIAL_ENTRIES;
     /** Sequence numbers of the oldest and the next record. Unlike LSNs, they have no gaps. */
@@ -95,7 +106,7 @@ final class UndoLog {
     void onBatch(long lsn, long endPosition, LogTables tables, int row, ByteBuffer batches, int batch) {
         long producerId = BatchHeader.producerId(batches, batch);
         int producer = producerId < 0 ? NONE : tables.producers.find(row, producerId);
-        int at = add(lsn, EntryType.BATCH, endPosition);
+        int at = add(lsn, Change.BATCH, endPosition);
         key(at, tables, row);
         ring[at + NEWEST] =
                 DeletedTopic.pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row));
@@ -111,7 +122,7 @@ final class UndoLog {
 
     /** Records a copied batch or a copy's note that is about to be applied. */
     void onCopy(long lsn, long endPosition, LogTables tables, int row) {
-        int at = add(lsn, EntryType.COPY_NOTE, endPosition);
+        int at = add(lsn, Change.COPY, endPosition);
         key(at, tables, row);
         ring[at + NEWEST] =
                 DeletedTopic.pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row));
@@ -125,20 +136,20 @@ final class UndoLog {
 
     /** Records a log start entry that is about to be applied. */
     void onLogStart(long lsn, long endPosition, LogTables tables, int row) {
-        int at = add(lsn, EntryType.LOG_START, endPosition);
+        int at = add(lsn, Change.LOG_START, endPosition);
         key(at, tables, row);
         ring[at + LOG_START] = tables.partitions.logStartOffset(row);
     }
 
     /** Deletes a topic from the tables and records the deletion. */
     void deleteTopic(long lsn, long endPosition, LogTables tables, long idMsb, long idLsb) {
-        add(lsn, EntryType.TOPIC_DELETED, endPosition);
+        add(lsn, Change.TOPIC_DELETED, endPosition);
         deleted.put(lsn, DeletedTopic.delete(tables, idMsb, idLsb));
     }
 
     /** Records an entry that changes no partition. */
-    void onOther(long lsn, long endPosition) {
-        add(lsn, EntryType.EPOCH_START, endPosition);
+    void onMark(long lsn, long endPosition) {
+        add(lsn, Change.MARK, endPosition);
     }
 
     private void key(int at, LogTables tables, int row) {
@@ -149,7 +160,8 @@ final class UndoLog {
         ring[at + SIZE_BYTES] = tables.partitions.sizeBytes(row);
     }
 
-    private int add(long lsn, byte type, long endPosition) {
+    @SuppressWarnings("EnumOrdinal") // The ring is never stored.
+    private int add(long lsn, Change change, long endPosition) {
         if (lsn != nextLsn) {
             clear(lsn);
         }
@@ -161,7 +173,7 @@ final class UndoLog {
             }
         }
         int at = at(next++);
-        ring[at + TYPE_AND_PARTITION] = type;
+        ring[at + TYPE_AND_PARTITION] = change.ordinal();
         ring[at + END_POSITION] = endPosition;
         ring[at + LSN] = lsn;
         return at;
@@ -215,26 +227,35 @@ final class UndoLog {
     }
 
     private void undo(int at, LogTables tables) {
-        byte type = (byte) ring[at + TYPE_AND_PARTITION];
-        if (type == EntryType.TOPIC_DELETED) {
-            deleted.remove(ring[at + LSN]).restore(tables);
-        } else if (type != EntryType.EPOCH_START) {
-            int partition = (int) (ring[at + TYPE_AND_PARTITION] >>> 8);
-            int row = tables.partitions.findOrAdd(ring[at + ID_MSB], ring[at + ID_LSB], partition);
-            tables.partitions.setNextOffset(row, ring[at + NEXT_OFFSET]);
-            tables.partitions.addBytes(row, ring[at + SIZE_BYTES] - tables.partitions.sizeBytes(row));
-            if (type == EntryType.LOG_START) {
-                tables.partitions.setLogStartOffset(row, ring[at + LOG_START]);
-            } else {
-                tables.partitions.setNewest(row, (int) (ring[at + NEWEST] >> 32), (int) ring[at + NEWEST]);
-                if (type == EntryType.COPY_NOTE) {
-                    tables.partitions.setCopy(row, copyAt(at));
-                } else {
-                    undoProducer(at, tables, row);
-                }
-                tables.transactions.undo(row, ring[at + NEXT_OFFSET], ring[at + LSN]);
+        switch (CHANGES[(byte) ring[at + TYPE_AND_PARTITION]]) {
+            case BATCH -> {
+                int row = undoSize(at, tables);
+                undoProducer(at, tables, row);
+                undoAppend(at, tables, row);
             }
+            case COPY -> {
+                int row = undoSize(at, tables);
+                tables.partitions.setCopy(row, copyAt(at));
+                undoAppend(at, tables, row);
+            }
+            case LOG_START -> tables.partitions.setLogStartOffset(undoSize(at, tables), ring[at + LOG_START]);
+            case TOPIC_DELETED -> deleted.remove(ring[at + LSN]).restore(tables);
+            case MARK -> {}
         }
+    }
+
+    /** Restores a partition's log end offset and size, and returns its row. */
+    private int undoSize(int at, LogTables tables) {
+        int partition = (int) (ring[at + TYPE_AND_PARTITION] >>> 8);
+        int row = tables.partitions.findOrAdd(ring[at + ID_MSB], ring[at + ID_LSB], partition);
+        tables.partitions.setNextOffset(row, ring[at + NEXT_OFFSET]);
+        tables.partitions.addBytes(row, ring[at + SIZE_BYTES] - tables.partitions.sizeBytes(row));
+        return row;
+    }
+
+    private void undoAppend(int at, LogTables tables, int row) {
+        tables.partitions.setNewest(row, (int) (ring[at + NEWEST] >> 32), (int) ring[at + NEWEST]);
+        tables.transactions.undo(row, ring[at + NEXT_OFFSET], ring[at + LSN]);
     }
 
     private CopyState copyAt(int at) {

@@ -215,7 +215,7 @@ class CopiedBatchesLogTest extends CompactedLog {
     }
 
     /** Returns the bytes of an entry header after its CRC. */
-    private static String header(byte type, long note, ByteBuffer payload) {
+    private static String header(EntryType type, long note, ByteBuffer payload) {
         ByteBuffer header = ByteBuffer.allocate(EntryHeader.SIZE);
         byte version = EntryHeader.version(true, type == EntryType.BATCH);
         EntryHeader.write(header, 0, type, version, 1, 2, 3, 4, 5, 6, note, 7, payload, new CRC32C());

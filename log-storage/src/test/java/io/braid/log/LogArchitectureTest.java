@@ -19,6 +19,8 @@ import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.Uninterrupted;
+import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
 import io.braid.log.index.PackedIndexWriter;
 import io.braid.log.index.SegmentIndexBuilder;
@@ -30,12 +32,18 @@ import io.braid.log.segment.SegmentFile;
 import io.braid.log.state.RunFiles;
 import io.braid.log.store.DirectoryStore;
 import io.braid.log.write.FlushMark;
+import io.braid.log.write.NativeDriver;
 import io.braid.log.write.PagesAhead;
 import io.braid.log.write.SegmentWriter;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.channels.FileChannel;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Keeps all reads of segments behind {@link io.braid.log.disk.RangeReader}, and the packages free of cycles. */
+/**
+ * Keeps all reads of segments behind {@link io.braid.log.disk.RangeReader}, the log deterministic under simulation, and
+ * the packages free of cycles.
+ */
 class LogArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -67,6 +75,74 @@ class LogArchitectureTest {
             .or(simpleName("DeferredBatches"))
             .or(simpleName("SortedOutput"))
             .or(simpleName("PackedIndexBuilder"));
+
+    /**
+     * The classes that run on an injected runtime. The archive still has its own threads and clocks, and the other
+     * exceptions adapt the operating system.
+     */
+    private static final DescribedPredicate<JavaClass> SIMULATED =
+            not(JavaClass.Predicates.resideInAnyPackage("..archive", "..catalog", "..remote", "..salvage", "..store")
+                    .or(belongToAnyOf(NativeDriver.class, FileMapping.class, Uninterrupted.class))
+                    .or(simpleName("ChronicleDocuments"))
+                    .or(simpleName("SegmentCycle")));
+
+    @Test
+    void logReceivesItsClock() {
+        forbid("java.lang.System.(nanoTime|currentTimeMillis)", "java.time.*(now|system.*)");
+    }
+
+    @Test
+    void logReceivesItsRandomness() {
+        forbid(
+                "java.*Random.(<init>|current|getInstance.*)",
+                "java.lang.Math.random",
+                "java.util.UUID.randomUUID",
+                "org.apache.kafka.common.Uuid.randomUuid",
+                "java.nio.file.Files.createTemp.*");
+    }
+
+    @Test
+    void logLeavesThreadsAndTimersToItsOwner() {
+        forbid(
+                "java.lang.Thread.(<init>|sleep)",
+                "java.util.Timer.*",
+                "java.util.concurrent.(Executors|.*Pool|locks.LockSupport).*",
+                "java.util.concurrent.CompletableFuture.*(Async|Timeout|delayedExecutor)",
+                "java.util.*parallel.*",
+                "io.braid.log.disk.Uninterrupted.call");
+    }
+
+    @Test
+    void logReachesFilesOnlyThroughItsPathAndDriver() {
+        forbid(
+                "java.io.(File|RandomAccessFile).*",
+                "java.nio.file.(Path.of|Path.toFile|Paths.get|FileSystems.*)",
+                "(net.openhft|jnr).*");
+    }
+
+    @Test
+    void onlyEntryPointsSelectTheSystemRuntime() {
+        noClasses()
+                .that(SIMULATED.and(not(belongToAnyOf(LogDirectory.class, LogFiles.class))))
+                .should()
+                .accessField(NodeRuntime.class, "SYSTEM")
+                .orShould()
+                .callConstructor(NativeDriver.class)
+                .check(CLASSES);
+    }
+
+    /** Rejects calls and method references whose {@code class.member} matches any of the regular expressions. */
+    private static void forbid(String... members) {
+        Pattern pattern = Pattern.compile(String.join("|", members));
+        noClasses()
+                .that(SIMULATED)
+                .should()
+                .accessTargetWhere(
+                        DescribedPredicate.describe("the member matches " + pattern, access -> pattern.matcher(
+                                        access.getTargetOwner().getName() + "." + access.getName())
+                                .matches()))
+                .check(CLASSES);
+    }
 
     @Test
     void onlyWritersAndTheLocalReaderUseFileChannel() {

@@ -70,7 +70,7 @@ final class ArchiveOracle {
     private static Optional<ObjectName> lastCatalog(ShardDisk disk) {
         List<LogEntry> log = disk.live();
         for (int i = log.size() - 1; i >= 0; i--) {
-            if (log.get(i).type() == EntryType.ARCHIVE_CATALOG) {
+            if (log.get(i).is(EntryType.ARCHIVE_CATALOG)) {
                 return Optional.of(log.get(i).catalog());
             }
         }
@@ -160,7 +160,7 @@ final class ArchiveOracle {
             LogEntry entry = log.get(i);
             Partition partition = entry.topicPartition();
             entry.logStarts().forEach(start -> starts.merge(start.topicPartition(), start.offset(), Math::max));
-            if (entry.type() == EntryType.TOPIC_DELETED) {
+            if (entry.is(EntryType.TOPIC_DELETED)) {
                 deleted.add(partition.topicId());
             } else if (entry.isBatch()
                     && !deleted.contains(partition.topicId())

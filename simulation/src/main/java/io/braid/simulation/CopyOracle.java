@@ -70,7 +70,7 @@ final class CopyOracle {
             if (!promoted && !BatchHeader.isControl(entry.payload(), 0)) {
                 throw Oracle.violation(EXACT, "%s was written to a mirrored topic", entry);
             }
-        } else if (entry.type() == EntryType.COPY_NOTE && CopyNote.fault(entry.note()) != 0) {
+        } else if (entry.is(EntryType.COPY_NOTE) && CopyNote.fault(entry.note()) != 0) {
             onFault(CopyFault.of(CopyNote.fault(entry.note())));
         }
     }

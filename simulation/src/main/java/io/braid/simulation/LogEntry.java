@@ -23,7 +23,7 @@ import org.apache.kafka.common.Uuid;
 record LogEntry(
         long lsn,
         boolean counts,
-        byte type,
+        EntryType type,
         int leaderEpoch,
         long idMsb,
         long idLsb,
@@ -68,6 +68,10 @@ record LogEntry(
         return other == partition
                 ? this
                 : new LogEntry(lsn, counts, type, leaderEpoch, idMsb, idLsb, other, offset, payload, isCopy, note);
+    }
+
+    boolean is(EntryType other) {
+        return type == other;
     }
 
     boolean isBatch() {
@@ -135,7 +139,7 @@ record LogEntry(
                 ? (isCopy ? " copy " : " ") + topicPartition() + " offsets " + offset + "-" + lastOffset()
                         + " producer " + BatchHeader.producerId(payload, 0) + " seq "
                         + BatchHeader.baseSequence(payload, 0)
-                : " type " + type;
+                : " " + type.displayName();
         return lsn + "@" + leaderEpoch + description;
     }
 }

@@ -132,7 +132,7 @@ final class MirrorWorkload implements Workload {
 
     @Override
     public void onCommitted(int shardId, LogEntry entry) {
-        if (!entry.isBatch() && entry.type() != EntryType.COPY_NOTE) {
+        if (!entry.isBatch() && !entry.is(EntryType.COPY_NOTE)) {
             return;
         }
         cluster.oracle.moves().atHome(entry).ifPresent(this::onCommitted);

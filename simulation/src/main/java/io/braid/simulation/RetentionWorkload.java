@@ -104,7 +104,7 @@ final class RetentionWorkload implements Workload {
 
     @Override
     public void onCommitted(int shardId, LogEntry entry) {
-        if (entry.type() == EntryType.LOG_STARTS) {
+        if (entry.is(EntryType.LOG_STARTS)) {
             cluster.tally.count("packed log starts");
         }
         entry.logStarts().stream()

@@ -2,10 +2,11 @@ package io.braid.simulation;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 
 /** The seeded source of all randomness in a run. */
-public final class SeededRandom {
+public final class SeededRandom implements RandomGenerator {
     private final SplittableRandom random;
 
     public SeededRandom(long seed) {
@@ -46,5 +47,10 @@ public final class SeededRandom {
 
     public Uuid uuid() {
         return new Uuid(random.nextLong(), random.nextLong() & Long.MAX_VALUE);
+    }
+
+    @Override
+    public long nextLong() {
+        return random.nextLong();
     }
 }

@@ -63,7 +63,7 @@ final class ShardDisk {
     }
 
     private void toLive(LogEntry entry) {
-        if (entry.type() == EntryType.TRUNCATION) {
+        if (entry.is(EntryType.TRUNCATION)) {
             live.subList(Lsns.index(live, entry.lsn()), live.size()).clear();
         } else {
             live.add(entry);

@@ -280,7 +280,7 @@ final class ShardOracle {
                     .map(own -> of(own.topicPartition()))
                     .ifPresent(of -> of.logStart = Math.max(of.logStart, start.offset()));
         }
-        if (entry.type() == EntryType.COPY_NOTE && (entry.note() & CopyNote.DROP_TRANSACTION) != 0) {
+        if (entry.is(EntryType.COPY_NOTE) && (entry.note() & CopyNote.DROP_TRANSACTION) != 0) {
             moves.atHome(entry).ifPresent(note -> cluster.oracle.transactions().onDropped(note.topicPartition()));
         }
         if (entry.isBatch()) {

@@ -1,7 +1,9 @@
 package io.braid.simulation;
 
+import io.braid.protocol.runtime.NodeClock;
+
 /** A machine's clock, with an arbitrary origin and a small drift. */
-final class SimClock {
+public final class SimClock implements NodeClock {
     private static final long MAX_SKEW_US = 500_000;
     private static final long WALL_START_MS = 1_700_000_000_000L;
 
@@ -11,13 +13,14 @@ final class SimClock {
     private long wallErrorMs;
 
     /** @param rate the speed of this clock relative to simulated time */
-    SimClock(Timeline timeline, long offsetUs, double rate) {
+    public SimClock(Timeline timeline, long offsetUs, double rate) {
         this.timeline = timeline;
         this.offsetUs = offsetUs;
         this.rate = rate;
     }
 
-    long nowNs() {
+    @Override
+    public long nowNs() {
         return (long) ((offsetUs + timeline.nowUs() * rate) * 1000);
     }
 
@@ -26,7 +29,8 @@ final class SimClock {
     }
 
     /** Returns the wall-clock time. Machines differ by up to half a second plus their {@link #wallError}. */
-    long wallMs() {
+    @Override
+    public long wallMs() {
         return WALL_START_MS + wallErrorMs + (timeline.nowUs() + offsetUs % MAX_SKEW_US) / 1000;
     }
 

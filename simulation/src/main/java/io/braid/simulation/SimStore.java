@@ -49,7 +49,7 @@ final class SimStore implements ShardStore {
         int replayFrom = from == null ? 0 : from.written();
         List<LogEntry> replayed = new ArrayList<>();
         for (LogEntry entry : disk.written().subList(replayFrom, disk.size())) {
-            if (entry.type() == EntryType.TRUNCATION) {
+            if (entry.is(EntryType.TRUNCATION)) {
                 while (!replayed.isEmpty() && replayed.get(replayed.size() - 1).lsn() >= entry.lsn()) {
                     replayed.remove(replayed.size() - 1);
                 }
@@ -191,7 +191,7 @@ final class SimStore implements ShardStore {
         for (LogEntry start : entry.logStarts()) {
             listener.onLogStart(start.lsn(), start.idMsb(), start.idLsb(), start.partition(), start.offset());
         }
-        if (entry.type() == EntryType.TOPIC_DELETED) {
+        if (entry.is(EntryType.TOPIC_DELETED)) {
             listener.onTopicDeleted(entry.lsn(), entry.idMsb(), entry.idLsb());
         }
         write(entry);

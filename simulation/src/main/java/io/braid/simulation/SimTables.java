@@ -1,6 +1,5 @@
 package io.braid.simulation;
 
-import io.braid.log.entry.EntryType;
 import io.braid.log.state.MemoryRuns;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.EpochTable;
@@ -31,21 +30,24 @@ final class SimTables {
 
     void apply(LogEntry entry) {
         all.onEpoch(entry.leaderEpoch(), entry.lsn());
-        if (entry.isCopy()) {
-            all.onCopiedBatch(row(entry), entry.payload(), 0, entry.note(), entry.lsn());
-        } else if (entry.type() == EntryType.COPY_NOTE) {
-            all.onCopyNote(row(entry), entry.note(), entry.lsn());
-        } else if (entry.isBatch()) {
-            all.onBatch(row(entry), entry.payload(), 0, entry.lsn());
-        } else if (entry.type() == EntryType.TOPIC_DELETED) {
-            all.onTopicDeleted(entry.idMsb(), entry.idLsb());
-        } else if (entry.type() == EntryType.ARCHIVE_CUT) {
-            all.archive.onCut(entry.lsn());
-        } else if (entry.type() == EntryType.ARCHIVE_CATALOG) {
-            all.archive.onCatalog(entry.lsn(), entry.catalog(), 0);
-        }
-        for (LogEntry start : entry.logStarts()) {
-            all.onLogStart(start.idMsb(), start.idLsb(), start.partition(), start.offset(), start.lsn());
+        switch (entry.type()) {
+            case BATCH -> {
+                if (entry.isCopy()) {
+                    all.onCopiedBatch(row(entry), entry.payload(), 0, entry.note(), entry.lsn());
+                } else {
+                    all.onBatch(row(entry), entry.payload(), 0, entry.lsn());
+                }
+            }
+            case LOG_START, LOG_STARTS -> {
+                for (LogEntry start : entry.logStarts()) {
+                    all.onLogStart(start.idMsb(), start.idLsb(), start.partition(), start.offset(), start.lsn());
+                }
+            }
+            case COPY_NOTE -> all.onCopyNote(row(entry), entry.note(), entry.lsn());
+            case TOPIC_DELETED -> all.onTopicDeleted(entry.idMsb(), entry.idLsb());
+            case ARCHIVE_CUT -> all.archive.onCut(entry.lsn());
+            case ARCHIVE_CATALOG -> all.archive.onCatalog(entry.lsn(), entry.catalog(), 0);
+            case EPOCH_START, TRUNCATION -> {}
         }
     }
 

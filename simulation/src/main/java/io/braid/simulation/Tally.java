@@ -4,14 +4,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Counts notable events, to show whether the seeds reach the cases that they should test. */
-final class Tally {
+public final class Tally {
     private final Map<String, Long> counts = new TreeMap<>();
 
-    void count(String description) {
+    public void count(String description) {
         counts.merge(description, 1L, Long::sum);
     }
 
-    Map<String, Long> counts() {
+    public Map<String, Long> counts() {
         return counts;
     }
 }

@@ -4,12 +4,12 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Prints the events of a run line by line, for debugging a seed. */
-final class Trace {
+public final class Trace {
     private final Timeline timeline;
     private final Consumer<String> lines;
 
-    /** @param lines null to disable tracing */
-    Trace(Timeline timeline, Consumer<String> lines) {
+    /** Creates a trace, which is disabled if {@code lines} is null. */
+    public Trace(Timeline timeline, Consumer<String> lines) {
         this.timeline = timeline;
         this.lines = lines;
     }
@@ -19,7 +19,7 @@ final class Trace {
         return lines != null;
     }
 
-    void log(String format, Object... arguments) {
+    public void log(String format, Object... arguments) {
         if (lines != null) {
             long us = timeline.nowUs();
             lines.accept(String.format(Locale.ROOT, "%5d.%06d #%-6d ", us / 1_000_000, us % 1_000_000, timeline.steps())

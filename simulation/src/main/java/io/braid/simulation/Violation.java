@@ -6,7 +6,7 @@ public final class Violation extends RuntimeException {
 
     private final String invariant;
 
-    Violation(String invariant, String detail) {
+    public Violation(String invariant, String detail) {
         super(invariant + ": " + detail);
         this.invariant = invariant;
     }

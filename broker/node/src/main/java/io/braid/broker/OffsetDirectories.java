@@ -7,6 +7,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.RunFiles;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ final class OffsetDirectories implements OffsetFiles.OfNode {
         Directory(Path directory) {
             this.directory = directory;
             this.checkpoint = directory.resolve("checkpoint");
-            this.runs = new RunFiles(directory, "run-", (file, reason) -> {});
+            this.runs = new RunFiles(directory, "run-", NodeRuntime.SYSTEM.random(), (file, reason) -> {});
         }
 
         @Override

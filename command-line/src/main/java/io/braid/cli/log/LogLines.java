@@ -77,7 +77,7 @@ final class LogLines {
             if (entry.copied()) {
                 line.put("copied", true);
             }
-        } else if (entry.type().equals(EntryType.name(EntryType.COPY_NOTE))) {
+        } else if (entry.type().equals(EntryType.COPY_NOTE.displayName())) {
             line.put("fault", (int) CopyNote.fault(entry.offset()));
             line.put("syncedMs", CopyNote.syncedMs(entry.offset()));
             line.put("dropsTransaction", (entry.offset() & CopyNote.DROP_TRANSACTION) != 0);

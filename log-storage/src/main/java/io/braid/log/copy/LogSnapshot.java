@@ -221,7 +221,7 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     private Path copyOf(Path name, Source source, long length) throws IOException {
-        Path copy = Files.createTempFile(name.getParent(), name.getFileName() + "-", LogFiles.TEMPORARY);
+        Path copy = files.createTemporary(name);
         copies.add(copy);
         ByteBuffer buffer = ByteBuffer.allocateDirect((int) Math.min(BUFFER_BYTES, length));
         try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {

@@ -25,6 +25,21 @@ public final class DurableFiles {
         force(file.getParent());
     }
 
+    /** Creates a directory and its missing parents. Also fsyncs the name of a directory that a killed process created. */
+    public static void createDirectories(Path directory) throws IOException {
+        Path parent = directory.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            if (!Files.isDirectory(parent)) {
+                createDirectories(parent);
+            }
+            Files.createDirectories(directory);
+        }
+        // An administrator may have created it in a parent that this user cannot fsync.
+        if (parent != null && Files.isReadable(parent) && Files.isWritable(parent)) {
+            force(parent);
+        }
+    }
+
     /** Fsyncs a file or directory. */
     public static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {

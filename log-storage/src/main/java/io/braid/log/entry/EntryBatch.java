@@ -144,8 +144,8 @@ public final class EntryBatch {
     }
 
     /** Returns the {@link EntryType} of entry {@code i}. */
-    public byte type(int i) {
-        return types[i];
+    public EntryType type(int i) {
+        return EntryType.of(types[i]);
     }
 
     public boolean isCopiedBatch(int i) {
@@ -196,9 +196,9 @@ public final class EntryBatch {
         nextLsn = firstLsn;
         for (int i = 0; i < size; i++) {
             lsns[i] = nextLsn;
-            nextLsn += types[i] == EntryType.BATCH
+            nextLsn += type(i) == EntryType.BATCH
                     ? EntryHeader.lsns(counts, payloads[i], payloads[i].position())
-                    : EntryHeader.lsns(types[i]);
+                    : EntryHeader.lsns(type(i));
         }
     }
 
@@ -224,12 +224,12 @@ public final class EntryBatch {
         partitions[i] = partition;
     }
 
-    private int add(byte type, int leaderEpoch, ByteBuffer payload) {
+    private int add(EntryType type, int leaderEpoch, ByteBuffer payload) {
         if (size == types.length) {
             grow(size * 2);
         }
         int i = size++;
-        types[i] = type;
+        types[i] = type.code();
         copied[i] = false;
         rows[i] = -1;
         partitions[i] = 0;

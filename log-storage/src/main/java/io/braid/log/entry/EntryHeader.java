@@ -89,7 +89,7 @@ public final class EntryHeader {
     public static void write(
             ByteBuffer target,
             int at,
-            byte type,
+            EntryType type,
             byte version,
             long lsn,
             int leaderEpoch,
@@ -102,7 +102,7 @@ public final class EntryHeader {
             ByteBuffer payload,
             CRC32C crc) {
         target.put(at + VERSION_AT, version);
-        target.put(at + TYPE, type);
+        target.put(at + TYPE, type.code());
         target.putShort(at + TAGGED_LENGTH, (short) 0);
         target.putLong(at + LSN, lsn);
         target.putInt(at + LEADER_EPOCH, leaderEpoch);
@@ -115,7 +115,7 @@ public final class EntryHeader {
         target.putLong(at + FORCED, forced);
         crc.reset();
         update(crc, target, at + VERSION_AT, SIZE - VERSION_AT);
-        update(crc, payload, payload.position(), coveredPayload(type, payload.remaining()));
+        update(crc, payload, payload.position(), coveredPayload(type == EntryType.BATCH, payload.remaining()));
         target.putInt(at, (int) crc.getValue());
     }
 
@@ -140,11 +140,11 @@ public final class EntryHeader {
     public static boolean plausible(ByteBuffer buffer, int at) {
         byte version = buffer.get(at + VERSION_AT);
         boolean known = version == COPIED_VERSION
-                ? type(buffer, at) == EntryType.BATCH && taggedLength(buffer, at) == 0
+                ? isBatch(buffer, at) && taggedLength(buffer, at) == 0
                 : version == VERSION || version == COUNTING_VERSION;
         return known
-                && EntryType.known(buffer.get(at + TYPE))
-                && payloadLength(buffer, at) >= minPayload(type(buffer, at));
+                && EntryType.isKnown(buffer.get(at + TYPE))
+                && payloadLength(buffer, at) >= (isBatch(buffer, at) ? BatchHeader.SIZE : 0);
     }
 
     /** Returns whether the header's CRC is valid. The buffer must hold the covered part of the payload. */
@@ -156,11 +156,29 @@ public final class EntryHeader {
 
     /** Returns the number of bytes, from the start of the header, needed to verify its CRC. */
     public static int crcCoverage(ByteBuffer buffer, int at) {
-        return SIZE + taggedLength(buffer, at) + coveredPayload(type(buffer, at), payloadLength(buffer, at));
+        return SIZE + taggedLength(buffer, at) + coveredPayload(isBatch(buffer, at), payloadLength(buffer, at));
     }
 
-    public static byte type(ByteBuffer buffer, int at) {
-        return buffer.get(at + TYPE);
+    /** Returns whether the bytes are a valid entry that consists only of its header, as in a sorted segment. */
+    public static boolean isIntactControl(ByteBuffer buffer, int at, CRC32C crc) {
+        return plausible(buffer, at)
+                && taggedLength(buffer, at) == 0
+                && payloadLength(buffer, at) == 0
+                && verifyCrc(buffer, at, crc);
+    }
+
+    /** Returns the type of a {@linkplain #plausible(ByteBuffer, int) plausible} entry. */
+    public static EntryType type(ByteBuffer buffer, int at) {
+        return EntryType.of(buffer.get(at + TYPE));
+    }
+
+    /** Returns whether the entry is a batch. Unlike {@link #type}, this accepts a corrupt header. */
+    public static boolean isBatch(ByteBuffer buffer, int at) {
+        return buffer.get(at + TYPE) == EntryType.BATCH.code();
+    }
+
+    public static boolean isTruncation(ByteBuffer buffer, int at) {
+        return buffer.get(at + TYPE) == EntryType.TRUNCATION.code();
     }
 
     static int taggedLength(ByteBuffer buffer, int at) {
@@ -196,14 +214,13 @@ public final class EntryHeader {
      * {@link #HEADERS_SIZE} bytes in total.
      */
     public static long nextLsn(ByteBuffer buffer, int at) {
-        byte type = type(buffer, at);
-        return type == EntryType.BATCH
+        return isBatch(buffer, at)
                 ? lsn(buffer, at) + lsns(counts(buffer, at), buffer, payload(buffer, at))
-                : lsn(buffer, at) + lsns(type);
+                : lsn(buffer, at) + lsns(type(buffer, at));
     }
 
     /** Returns the number of LSNs used by an entry that is not a batch. */
-    static int lsns(byte type) {
+    static int lsns(EntryType type) {
         return type == EntryType.TRUNCATION ? 0 : 1;
     }
 
@@ -247,12 +264,8 @@ public final class EntryHeader {
         return buffer.getLong(at + FORCED);
     }
 
-    private static int minPayload(byte type) {
-        return type == EntryType.BATCH ? BatchHeader.SIZE : 0;
-    }
-
-    private static int coveredPayload(byte type, int payloadLength) {
-        return type == EntryType.BATCH ? BatchHeader.CRC_COVERED_FROM : payloadLength;
+    private static int coveredPayload(boolean isBatch, int payloadLength) {
+        return isBatch ? BatchHeader.CRC_COVERED_FROM : payloadLength;
     }
 
     private static void update(CRC32C crc, ByteBuffer buffer, int from, int length) {

@@ -84,10 +84,11 @@ public final class EntryScanner {
      * @param windowBytes the size of each read
      */
     public EntryScanner(RangeReader reader, int logTag, long position, int windowBytes) throws IOException {
-        this.window = ByteBuffer.allocateDirect(windowBytes).limit(0);
         this.position = position;
         this.reader = reader;
         this.size = reader.size();
+        this.window =
+                ByteBuffer.allocateDirect((int) Math.min(windowBytes, size)).limit(0);
         this.logTag = logTag;
     }
 
@@ -204,24 +205,18 @@ public final class EntryScanner {
         if (i < 0 || !EntryHeader.plausible(window, i, logTag)) {
             return false;
         }
-        if (expectedLsn >= 0
-                && EntryHeader.lsn(window, i) != expectedLsn
-                && EntryHeader.type(window, i) != EntryType.TRUNCATION) {
+        if (expectedLsn >= 0 && EntryHeader.lsn(window, i) != expectedLsn && !EntryHeader.isTruncation(window, i)) {
             return false;
         }
         long length = entryLength(i);
         if (length > MAX_ENTRY_BYTES) {
             return false;
         }
-        if ((skipsRecords || length > WINDOW_BYTES)
-                && EntryHeader.type(window, i) == EntryType.BATCH
-                && !buffersEntireEntries) {
+        if ((skipsRecords || length > WINDOW_BYTES) && EntryHeader.isBatch(window, i) && !buffersEntireEntries) {
             return isLargeBatch(at, length);
         }
         i = fill(at, (int) length);
-        return i >= 0
-                && EntryHeader.verifyCrc(window, i, crc)
-                && (EntryHeader.type(window, i) != EntryType.BATCH || isBatch(i));
+        return i >= 0 && EntryHeader.verifyCrc(window, i, crc) && (!EntryHeader.isBatch(window, i) || isBatch(i));
     }
 
     /** Verifies a large batch while loading only its headers into the window. */

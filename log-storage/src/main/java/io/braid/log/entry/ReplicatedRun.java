@@ -66,22 +66,22 @@ public final class ReplicatedRun {
         if (EntryHeader.lsn(bytes, header) != lsn) {
             throw new CorruptRunException("found LSN " + EntryHeader.lsn(bytes, header) + " but expected " + lsn);
         }
-        byte type = EntryHeader.type(bytes, header);
         if (!EntryHeader.verifyCrc(bytes, header, crc)) {
             throw new CorruptRunException("entry " + lsn + " has a CRC mismatch");
-        }
-        if (type == EntryType.TRUNCATION) {
-            throw new CorruptRunException("entry " + lsn + " is a truncation");
         }
         if (EntryHeader.leaderEpoch(bytes, header) < lastEpoch) {
             throw new CorruptRunException("entry " + lsn + " has epoch " + EntryHeader.leaderEpoch(bytes, header)
                     + " after epoch " + lastEpoch);
         }
-        if (type == EntryType.LOG_STARTS && !PackedLogStarts.isValid(PackedLogStarts.payloadAt(bytes, header))) {
-            throw new CorruptRunException("entry " + lsn + " has a malformed list of log start offsets");
-        }
-        if (type == EntryType.BATCH) {
-            checkBatch(header, lsn, partitions);
+        switch (EntryHeader.type(bytes, header)) {
+            case BATCH -> checkBatch(header, lsn, partitions);
+            case LOG_STARTS -> {
+                if (!PackedLogStarts.isValid(PackedLogStarts.payloadAt(bytes, header))) {
+                    throw new CorruptRunException("entry " + lsn + " has a malformed list of log start offsets");
+                }
+            }
+            case TRUNCATION -> throw new CorruptRunException("entry " + lsn + " is a truncation");
+            case EPOCH_START, LOG_START, TOPIC_DELETED, COPY_NOTE, ARCHIVE_CUT, ARCHIVE_CATALOG -> {}
         }
     }
 

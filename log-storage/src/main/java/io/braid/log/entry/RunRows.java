@@ -16,22 +16,25 @@ public final class RunRows {
         try {
             while (walk.next()) {
                 int header = walk.header();
-                byte type = EntryHeader.type(bytes, header);
-                if (type == EntryType.BATCH || type == EntryType.LOG_START || type == EntryType.COPY_NOTE) {
-                    rows.add(
-                            EntryHeader.topicIdMsb(bytes, header),
-                            EntryHeader.topicIdLsb(bytes, header),
-                            EntryHeader.partition(bytes, header),
-                            type == EntryType.BATCH && !EntryHeader.isCopiedBatch(bytes, header)
-                                    ? BatchHeader.producerId(bytes, EntryHeader.payload(bytes, header))
-                                    : RowPrefetch.NO_PRODUCER);
-                } else if (type == EntryType.LOG_STARTS) {
-                    addLogStarts(rows, PackedLogStarts.payloadAt(bytes, header));
+                switch (EntryHeader.type(bytes, header)) {
+                    case BATCH, LOG_START, COPY_NOTE -> addPartition(rows, bytes, header);
+                    case LOG_STARTS -> addLogStarts(rows, PackedLogStarts.payloadAt(bytes, header));
+                    case EPOCH_START, TOPIC_DELETED, TRUNCATION, ARCHIVE_CUT, ARCHIVE_CATALOG -> {}
                 }
             }
         } catch (CorruptRunException e) {
             // The append rejects the run.
         }
+    }
+
+    private static void addPartition(RowPrefetch rows, ByteBuffer bytes, int header) {
+        rows.add(
+                EntryHeader.topicIdMsb(bytes, header),
+                EntryHeader.topicIdLsb(bytes, header),
+                EntryHeader.partition(bytes, header),
+                EntryHeader.isBatch(bytes, header) && !EntryHeader.isCopiedBatch(bytes, header)
+                        ? BatchHeader.producerId(bytes, EntryHeader.payload(bytes, header))
+                        : RowPrefetch.NO_PRODUCER);
     }
 
     private static void addLogStarts(RowPrefetch rows, ByteBuffer payload) {

@@ -2,7 +2,9 @@ package io.braid.log.files;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.LogFullException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -25,16 +27,29 @@ public final class DirectoryState {
     private final Path path;
     private final FileStore store;
     private final LogListener events;
+    private final NodeRuntime runtime;
+    private final DiskDriver driver;
     private volatile LogConfig config;
     private volatile boolean spaceLeft = true;
     private volatile boolean failed;
     private volatile boolean reserved;
 
-    public DirectoryState(Path path, LogConfig config, LogListener events) throws IOException {
+    public DirectoryState(Path path, LogConfig config, LogListener events, NodeRuntime runtime, DiskDriver driver)
+            throws IOException {
         this.path = path;
         this.store = Files.getFileStore(path);
         this.config = config;
         this.events = events;
+        this.runtime = runtime;
+        this.driver = driver;
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
+    }
+
+    public DiskDriver driver() {
+        return driver;
     }
 
     public Path path() {
@@ -95,7 +110,7 @@ public final class DirectoryState {
         Path file = path.resolve(RESERVE_FILE);
         try {
             if (bytes > 0 && !Files.exists(file)) {
-                Preallocation.allocate(file, bytes, bytes);
+                Preallocation.allocate(driver, file, bytes, bytes);
             }
             reserved = true;
         } catch (LogFullException e) {

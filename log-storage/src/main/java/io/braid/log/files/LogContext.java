@@ -3,7 +3,9 @@ package io.braid.log.files;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
 import io.braid.log.remote.ShardObjects;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
+import java.util.random.RandomGenerator;
 
 /**
  * The context shared by the components of a shard's log.
@@ -27,6 +29,14 @@ public record LogContext(
 
     public LogConfig config() {
         return directory.config();
+    }
+
+    public NodeClock clock() {
+        return directory.runtime().clock();
+    }
+
+    public RandomGenerator random() {
+        return directory.runtime().random();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.remote.ShardObjects;
 import io.braid.log.state.RunFiles;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -65,15 +67,17 @@ public final class LogFiles implements SegmentStore {
     private final Path directory;
 
     private final SegmentStore store;
+    private final RandomGenerator random;
 
     /** Describes a log whose files are all read from the local file system. */
     public LogFiles(Path directory) {
-        this(directory, SegmentStore.LOCAL);
+        this(directory, SegmentStore.LOCAL, NodeRuntime.SYSTEM.random());
     }
 
-    public LogFiles(Path directory, SegmentStore store) {
+    public LogFiles(Path directory, SegmentStore store, RandomGenerator random) {
         this.directory = directory;
         this.store = store;
+        this.random = random;
     }
 
     /** Opens sealed segments and their indexes through the store, and all other files locally. */
@@ -182,7 +186,7 @@ public final class LogFiles implements SegmentStore {
 
     /** Returns the store of the runs that hold the log's tables; see {@link RunFiles#RunFiles}. */
     public RunFiles runs(BiConsumer<Path, String> onCorrupt) {
-        return new RunFiles(directory, RUN_PREFIX, onCorrupt);
+        return new RunFiles(directory, RUN_PREFIX, random, onCorrupt);
     }
 
     /** Returns the checkpoint files, newest first. */
@@ -268,6 +272,12 @@ public final class LogFiles implements SegmentStore {
         return found;
     }
 
+    /** Creates an empty temporary file with a unique name next to a file. */
+    public Path createTemporary(Path file) throws IOException {
+        return Files.createFile(
+                file.resolveSibling(file.getFileName() + "-" + Long.toUnsignedString(random.nextLong()) + TEMPORARY));
+    }
+
     /** Deletes temporary files. */
     public void removeLeftovers() throws IOException {
         for (Path path : DurableFiles.list(directory)) {
@@ -315,7 +325,7 @@ public final class LogFiles implements SegmentStore {
         if (Files.exists(meta)) {
             return readTag().orElseThrow(() -> new IOException(meta + " is corrupt"));
         }
-        Files.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         writeTag(shard, newTag);
         return newTag;
     }

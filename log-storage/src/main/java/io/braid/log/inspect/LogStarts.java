@@ -4,9 +4,8 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
-import io.braid.log.entry.EntryType;
-import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.recovery.ControlReplay;
 import io.braid.log.recovery.SortedReplay;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.Checkpoint;
@@ -66,17 +65,12 @@ final class LogStarts {
                 long msb = EntryHeader.topicIdMsb(buffer, at);
                 long lsb = EntryHeader.topicIdLsb(buffer, at);
                 int partition = EntryHeader.partition(buffer, at);
-                byte type = EntryHeader.type(buffer, at);
-                if (type == EntryType.BATCH) {
+                if (EntryHeader.isBatch(buffer, at)) {
                     int row = tables.partitions.findOrAdd(msb, lsb, partition);
                     long next = BatchHeader.lastOffset(buffer, scanner.payload()) + 1;
                     tables.partitions.setNextOffset(row, Math.max(next, tables.partitions.nextOffset(row)));
-                } else if (type == EntryType.LOG_START) {
-                    tables.onLogStart(msb, lsb, partition, EntryHeader.baseOffset(buffer, at));
-                } else if (type == EntryType.LOG_STARTS) {
-                    PackedLogStarts.forEach(PackedLogStarts.payloadAt(buffer, at), tables::onLogStart);
-                } else if (type == EntryType.TOPIC_DELETED) {
-                    tables.onTopicDeleted(msb, lsb);
+                } else {
+                    ControlReplay.apply(tables, buffer, at);
                 }
             }
         }

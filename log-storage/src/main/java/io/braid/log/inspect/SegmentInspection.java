@@ -145,7 +145,7 @@ final class SegmentInspection {
     private void entry(SegmentPath segment, SegmentTally tally, EntryScanner scanner) {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
-        byte type = EntryHeader.type(buffer, header);
+        EntryType type = EntryHeader.type(buffer, header);
         long lsn = EntryHeader.lsn(buffer, header);
         lsn(segment, tally, lsn, EntryHeader.nextLsn(buffer, header), scanner.entryPosition());
         Optional<ByteBuffer> batch = Optional.empty();
@@ -166,7 +166,7 @@ final class SegmentInspection {
                 segment.path(),
                 scanner.entryPosition(),
                 lsn,
-                EntryType.name(type),
+                type.displayName(),
                 EntryHeader.leaderEpoch(buffer, header),
                 new Uuid(EntryHeader.topicIdMsb(buffer, header), EntryHeader.topicIdLsb(buffer, header)),
                 EntryHeader.partition(buffer, header),
@@ -254,7 +254,7 @@ final class SegmentInspection {
                         segment.path(),
                         position,
                         lsn,
-                        EntryType.name(EntryType.BATCH),
+                        EntryType.BATCH.displayName(),
                         BatchHeader.leaderEpoch(bytes, 0),
                         new Uuid(idMsb, idLsb),
                         partition,
@@ -266,7 +266,7 @@ final class SegmentInspection {
             @Override
             public void onControl(ByteBuffer entry) {
                 long lsn = EntryHeader.lsn(entry, 0);
-                if (!EntryHeader.plausible(entry, 0) || !EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
+                if (!EntryHeader.isIntactControl(entry, 0, new CRC32C())) {
                     problem(tally, segment.path(), 0, "a non-batch entry has a checksum mismatch");
                     return;
                 }
@@ -275,7 +275,7 @@ final class SegmentInspection {
                         segment.path(),
                         0,
                         lsn,
-                        EntryType.name(EntryHeader.type(entry, 0)),
+                        EntryHeader.type(entry, 0).displayName(),
                         EntryHeader.leaderEpoch(entry, 0),
                         new Uuid(EntryHeader.topicIdMsb(entry, 0), EntryHeader.topicIdLsb(entry, 0)),
                         EntryHeader.partition(entry, 0),

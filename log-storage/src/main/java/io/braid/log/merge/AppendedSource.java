@@ -3,7 +3,6 @@ package io.braid.log.merge;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
-import io.braid.log.entry.EntryType;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.FileMapping;
@@ -81,8 +80,7 @@ final class AppendedSource implements MergeSource {
     private void take() throws IOException {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
-        byte type = EntryHeader.type(buffer, header);
-        if (type == EntryType.BATCH) {
+        if (EntryHeader.isBatch(buffer, header)) {
             if (batches == lsns.length) {
                 positions = Arrays.copyOf(positions, 2 * batches);
                 lsns = Arrays.copyOf(lsns, 2 * batches);
@@ -90,14 +88,8 @@ final class AppendedSource implements MergeSource {
             positions[batches] = (int) (scanner.entryPosition() + scanner.payload() - header);
             lsns[batches] = EntryHeader.lsn(buffer, header);
             batches++;
-        } else if (type == EntryType.LOG_STARTS) {
-            filter.unpack(buffer, header, controls);
-        } else if (type != EntryType.TRUNCATION
-                && EntryHeader.payload(buffer, header) == header + EntryHeader.SIZE
-                && filter.keeps(buffer, header)) {
-            ByteBuffer copy = ByteBuffer.allocate(EntryHeader.SIZE);
-            copy.put(0, buffer, header, EntryHeader.SIZE);
-            controls.add(copy);
+        } else {
+            controls.addAll(filter.survivors(buffer, header));
         }
     }
 

@@ -14,7 +14,6 @@ import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +41,6 @@ public final class Compactor {
     private final RunUsage usage = new RunUsage();
     private final SealDeadline seal = new SealDeadline();
     private final Map<PartitionKey, CopyErasures.Progress> erased = new HashMap<>();
-    private final SecureRandom random = new SecureRandom();
     private final Object scanning = new Object();
     /** Segments that the manifest lists but the shard thread has not installed yet. */
     private final Queue<CompletedSegment> completed = new ConcurrentLinkedQueue<>();
@@ -247,7 +245,7 @@ public final class Compactor {
             BatchedBudget writes = new BatchedBudget(allowed);
             BatchedBudget reads = new BatchedBudget(bytes -> {
                 allowed.spend(bytes);
-                budget.spend(bytes, System.currentTimeMillis());
+                budget.spend(bytes, context.clock().wallMs());
             });
             source.chargeTo(reads);
             PassSize work = candidates.survey();
@@ -283,7 +281,7 @@ public final class Compactor {
 
     private OffsetMap map(CompactionLimits limits) {
         byte[] salt = new byte[SALT_BYTES];
-        random.nextBytes(salt);
+        context.random().nextBytes(salt);
         return new OffsetMap(limits.mapBytes(), limits.mapLoadFactor(), salt);
     }
 

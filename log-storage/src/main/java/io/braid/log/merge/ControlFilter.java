@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.entry.ControlEntry;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.PackedLogStarts;
@@ -45,26 +46,31 @@ final class ControlFilter {
         this.lookupsLeft = atLogStart ? MAX_AT_LOG_START : Long.MAX_VALUE;
     }
 
-    boolean keeps(ByteBuffer buffer, int header) throws IOException {
-        if (!EntryHeader.verifyCrc(buffer, header, crc)) {
-            return false;
-        }
-        byte type = EntryHeader.type(buffer, header);
-        if (type == EntryType.LOG_START) {
-            return isCurrent(
-                    EntryHeader.topicIdMsb(buffer, header),
-                    EntryHeader.topicIdLsb(buffer, header),
-                    EntryHeader.partition(buffer, header),
-                    EntryHeader.baseOffset(buffer, header));
-        }
-        if (type == EntryType.COPY_NOTE) {
-            return CopyNote.fault(EntryHeader.copyNote(buffer, header)) != 0 && exists(buffer, header);
-        }
-        return type == EntryType.EPOCH_START || (type == EntryType.TOPIC_DELETED && !oldest);
+    /** Returns the headers that replace a verified entry in the merged segment, which cannot store payloads. */
+    List<ByteBuffer> survivors(ByteBuffer buffer, int header) throws IOException {
+        ControlEntry entry = ControlEntry.at(buffer, header);
+        return switch (entry.type()) {
+            case EPOCH_START -> keepIf(true, buffer, header);
+            case LOG_START ->
+                keepIf(isCurrent(entry.idMsb(), entry.idLsb(), entry.partition(), entry.offset()), buffer, header);
+            case LOG_STARTS -> unpack(buffer, header);
+            case TOPIC_DELETED -> keepIf(!oldest, buffer, header);
+            case COPY_NOTE -> keepIf(CopyNote.fault(entry.offset()) != 0 && exists(entry), buffer, header);
+            // Truncations and cuts concern only the input files, and the archive's state file names the catalog.
+            case TRUNCATION, ARCHIVE_CUT, ARCHIVE_CATALOG -> List.of();
+            case BATCH -> throw new IllegalArgumentException("a batch is merged with its partition");
+        };
+    }
+
+    private static List<ByteBuffer> keepIf(boolean needed, ByteBuffer buffer, int header) {
+        return needed && EntryHeader.payload(buffer, header) == header + EntryHeader.SIZE
+                ? List.of(ByteBuffer.allocate(EntryHeader.SIZE).put(0, buffer, header, EntryHeader.SIZE))
+                : List.of();
     }
 
     /** Converts the offsets of a verified {@link EntryType#LOG_STARTS} entry that still apply into separate entries. */
-    void unpack(ByteBuffer buffer, int header, List<ByteBuffer> controls) throws IOException {
+    private List<ByteBuffer> unpack(ByteBuffer buffer, int header) throws IOException {
+        List<ByteBuffer> controls = new ArrayList<>();
         List<LogStartAdvance> advances = new ArrayList<>();
         PackedLogStarts.forEach(
                 PackedLogStarts.payloadAt(buffer, header),
@@ -93,12 +99,11 @@ final class ControlFilter {
                 unpacked++;
             }
         }
+        return controls;
     }
 
-    private boolean exists(ByteBuffer buffer, int header) throws IOException {
-        long idMsb = EntryHeader.topicIdMsb(buffer, header);
-        long idLsb = EntryHeader.topicIdLsb(buffer, header);
-        return partitions.find(idMsb, idLsb, EntryHeader.partition(buffer, header)) != null;
+    private boolean exists(ControlEntry entry) throws IOException {
+        return partitions.find(entry.idMsb(), entry.idLsb(), entry.partition()) != null;
     }
 
     private boolean isCurrent(long idMsb, long idLsb, int partition, long logStartOffset) throws IOException {

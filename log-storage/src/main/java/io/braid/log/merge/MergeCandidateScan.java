@@ -116,6 +116,9 @@ final class MergeCandidateScan {
             boolean eligible = below && segment.endLsn() <= checkpointLsn;
             SegmentUsage used = usage.of(segment);
             if (used == null) {
+                // Its index is corrupt, but it still separates its neighbors.
+                candidates.add(new MergePlanner.Candidate(false, 0, 0, 0, -1, 0, false));
+                looked.add(segment);
                 continue;
             }
             boolean expiresSoon = !diskFull

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -185,7 +186,8 @@ public final class Merger {
     /** Returns the next scan or copy task, if one is due. */
     public Optional<Runnable> next(long nowMs, long checkpointLsn) {
         polledMs = nowMs;
-        if (working || stopped) {
+        // An unapplied result may start or end a merge, which would outdate the next task.
+        if (working || stopped || hasResults()) {
             return Optional.empty();
         }
         if (job != null) {
@@ -278,7 +280,7 @@ public final class Merger {
     }
 
     private void scan(MergeCandidateScan scan, long nowMs) throws IOException {
-        long started = System.nanoTime();
+        long started = context.clock().nowNs();
         boolean full = !context.directory().writable();
         long space = Math.max(0, context.directory().usableSpace() - SPACE_LEFT_BYTES);
         MergePlanner planner = new MergePlanner(new MergePlanner.Limits(
@@ -307,7 +309,8 @@ public final class Merger {
 
     private void onFound(MergeCandidateScan scan, MergeCandidateScan.Result found, long nowMs, long started) {
         context.events().onSegmentsScanned(context.shard(), found.fileBytes(), found.deadBytes());
-        long pauseMs = Math.max(config.intervalMs(), PAUSE_RATIO * (System.nanoTime() - started) / 1_000_000);
+        long pauseMs =
+                Math.max(config.intervalMs(), PAUSE_RATIO * (context.clock().nowNs() - started) / 1_000_000);
         results.add(() -> onScanned(scan, found, nowMs + pauseMs));
     }
 
@@ -334,7 +337,7 @@ public final class Merger {
         if (found.activeIsDead()) {
             log.rollActive();
         }
-        boolean there = log.segments().all().containsAll(found.inputs());
+        boolean there = areAdjacent(found.inputs());
         if (found.inputs().isEmpty() || !there) {
             budget.leave(context.shard());
             nextScanMs = againMs;
@@ -359,6 +362,14 @@ public final class Merger {
                 partitions,
                 scan.segments());
         copied = false;
+    }
+
+    /** Returns whether the segments still exist and have none between them, which the merged segment would replace too. */
+    private boolean areAdjacent(List<Segment> inputs) {
+        List<Segment> current = log.segments().all().stream()
+                .filter(segment -> !segment.isDropped())
+                .toList();
+        return Collections.indexOfSubList(current, inputs) >= 0;
     }
 
     private Optional<Runnable> copy(long nowMs) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * A merge input that is already sorted. The caller must keep the file retained. Used by one thread at a time; blocks.
@@ -51,9 +52,10 @@ final class SortedSource implements MergeSource {
             lsns = segment.isArchived()
                     ? indexedLsns(segment.index())
                     : file.lsns(segment.ordinal(), segment.index().batches());
+            CRC32C crc = new CRC32C();
             for (ByteBuffer control : file.controls()) {
-                if (filter.keeps(control, 0)) {
-                    controls.add(control);
+                if (EntryHeader.isIntactControl(control, 0, crc)) {
+                    controls.addAll(filter.survivors(control, 0));
                 }
             }
         }

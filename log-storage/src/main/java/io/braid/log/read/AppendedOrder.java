@@ -3,7 +3,6 @@ package io.braid.log.read;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryHeader;
-import io.braid.log.entry.EntryType;
 import io.braid.log.entry.RunWalk;
 import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.Segment;
@@ -162,7 +161,7 @@ final class AppendedOrder {
         try {
             while (!expected.isFull() && ahead.next()) {
                 int header = ahead.header();
-                if (EntryHeader.type(chunk, header) == EntryType.BATCH) {
+                if (EntryHeader.isBatch(chunk, header)) {
                     expected.add(
                             EntryHeader.topicIdMsb(chunk, header),
                             EntryHeader.topicIdLsb(chunk, header),
@@ -182,7 +181,7 @@ final class AppendedOrder {
      */
     private long skipIfUnwanted(ByteBuffer chunk, long start, OrderedPass pass) throws IOException {
         int header = walk.position();
-        boolean wanted = EntryHeader.type(chunk, header) != EntryType.BATCH
+        boolean wanted = !EntryHeader.isBatch(chunk, header)
                 || pass.wants(
                         EntryHeader.topicIdMsb(chunk, header),
                         EntryHeader.topicIdLsb(chunk, header),
@@ -205,8 +204,7 @@ final class AppendedOrder {
     private boolean offer(ByteBuffer chunk, int header, OrderedPass pass) throws IOException {
         long idMsb = EntryHeader.topicIdMsb(chunk, header);
         long idLsb = EntryHeader.topicIdLsb(chunk, header);
-        if (EntryHeader.type(chunk, header) != EntryType.BATCH
-                || !pass.wants(idMsb, idLsb, EntryHeader.partition(chunk, header))) {
+        if (!EntryHeader.isBatch(chunk, header) || !pass.wants(idMsb, idLsb, EntryHeader.partition(chunk, header))) {
             return true;
         }
         int batch = EntryHeader.payload(chunk, header);

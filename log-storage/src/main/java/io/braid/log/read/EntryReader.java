@@ -5,7 +5,6 @@ import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.EntryScanner;
-import io.braid.log.entry.EntryType;
 import io.braid.log.entry.RunWalk;
 import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.MappedRun;
@@ -151,7 +150,7 @@ public final class EntryReader {
                 && scanner.endPosition() <= extent.endPosition()) {
             ByteBuffer buffer = scanner.buffer();
             if (EntryHeader.lsn(buffer, scanner.header()) == wanted
-                    && EntryHeader.type(buffer, scanner.header()) != EntryType.TRUNCATION) {
+                    && !EntryHeader.isTruncation(buffer, scanner.header())) {
                 boolean first = scanner.frameOfEntry() >= 0;
                 moveTo(
                         wanted,

@@ -4,9 +4,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
 import io.braid.log.entry.LogPosition;
-import io.braid.log.entry.PackedLogStarts;
 import io.braid.log.files.LogContext;
-import io.braid.log.remote.ObjectName;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
@@ -166,7 +164,7 @@ final class EntryReplay {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
         long lsn = EntryHeader.lsn(buffer, header);
-        byte type = EntryHeader.type(buffer, header);
+        EntryType type = EntryHeader.type(buffer, header);
         nextLsn = EntryHeader.nextLsn(buffer, header);
         if (type != EntryType.TRUNCATION) {
             boolean toTables = LogPosition.of(segment.ordinal(), scanner.entryPosition())
@@ -184,7 +182,7 @@ final class EntryReplay {
         }
     }
 
-    private void apply(Segment segment, EntryScanner scanner, byte type, long lsn, boolean toTables) {
+    private void apply(Segment segment, EntryScanner scanner, EntryType type, long lsn, boolean toTables) {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
         long msb = EntryHeader.topicIdMsb(buffer, header);
@@ -211,20 +209,11 @@ final class EntryReplay {
                 long position = scanner.entryPosition() + (batch - header);
                 segment.rows().add(tables.partitions, row, buffer, batch, position);
             }
-        } else if (toTables && type == EntryType.LOG_START) {
-            tables.onLogStart(msb, lsb, partition, EntryHeader.baseOffset(buffer, header));
-        } else if (toTables && type == EntryType.LOG_STARTS) {
-            PackedLogStarts.forEach(PackedLogStarts.payloadAt(buffer, header), tables::onLogStart);
-        } else if (toTables && type == EntryType.COPY_NOTE) {
-            context.onCopies();
-            int row = tables.partitions.findOrAdd(msb, lsb, partition);
-            tables.onCopyNote(row, EntryHeader.copyNote(buffer, header), TransactionTable.SETTLED);
-        } else if (toTables && type == EntryType.TOPIC_DELETED) {
-            tables.onTopicDeleted(msb, lsb);
-        } else if (toTables && type == EntryType.ARCHIVE_CUT) {
-            tables.archive.onCut(lsn);
-        } else if (toTables && type == EntryType.ARCHIVE_CATALOG) {
-            tables.archive.onCatalog(lsn, new ObjectName(partition, lsb), Long.MAX_VALUE);
+        } else if (toTables) {
+            if (type == EntryType.COPY_NOTE) {
+                context.onCopies();
+            }
+            ControlReplay.apply(tables, buffer, header);
         }
     }
 

@@ -37,17 +37,12 @@ public final class IndexRepair {
      *
      * @param older the preceding segments
      */
-    public static SegmentInfo rebuild(SegmentStore store, LogFiles.Sealed sealed, SegmentSet older, int logTag)
-            throws IOException {
+    public static SegmentInfo rebuild(
+            SegmentStore store, LogFiles.Sealed sealed, SegmentSet older, int logTag, long nowMs) throws IOException {
         SegmentIndexBuilder builder = builder(sealed.segment(), older);
         Scanned scanned = scan(store, sealed.path(), builder, sealed.firstLsn(), logTag);
         SegmentInfo info = new SegmentInfo(
-                sealed.segment(),
-                sealed.segment(),
-                sealed.firstLsn(),
-                scanned.endLsn(),
-                scanned.endPosition(),
-                System.currentTimeMillis());
+                sealed.segment(), sealed.segment(), sealed.firstLsn(), scanned.endLsn(), scanned.endPosition(), nowMs);
         builder.write(LogFiles.index(sealed.path()), info, older);
         return info;
     }
@@ -231,7 +226,7 @@ public final class IndexRepair {
             while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                     || scanner.search(EntryScanner.ANY_LSN)) {
                 long lsn = EntryHeader.lsn(scanner.buffer(), scanner.header());
-                byte type = EntryHeader.type(scanner.buffer(), scanner.header());
+                EntryType type = EntryHeader.type(scanner.buffer(), scanner.header());
                 endPosition = scanner.endPosition();
                 endLsn = EntryHeader.nextLsn(scanner.buffer(), scanner.header());
                 if (scanner.frameOfEntry() >= 0 && type != EntryType.TRUNCATION) {

@@ -95,7 +95,7 @@ public final class LogRecovery {
         this.forcedMark = FlushMark.read(files.flushMark());
         this.report = new LossReport(context);
         this.archived = new ArchiveRecovery(context, report);
-        this.sealed = new SealedSegments(files, segments, logTag, report);
+        this.sealed = new SealedSegments(files, segments, logTag, report, context.clock());
     }
 
     /**
@@ -146,7 +146,7 @@ public final class LogRecovery {
     }
 
     private Recovered recover() throws IOException {
-        long started = System.nanoTime();
+        long started = context.clock().nowNs();
         loadCheckpoint();
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
@@ -186,7 +186,12 @@ public final class LogRecovery {
         archived.finish(tables);
         int nextOrdinal = nextOrdinal(nextLsn);
         context.events()
-                .onRecovered(context.shard(), nextLsn, replay.entries(), replay.bytes(), System.nanoTime() - started);
+                .onRecovered(
+                        context.shard(),
+                        nextLsn,
+                        replay.entries(),
+                        replay.bytes(),
+                        context.clock().nowNs() - started);
         return new Recovered(
                 tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost(), archived.archive());
     }
@@ -291,13 +296,15 @@ public final class LogRecovery {
     private void loadAppended(LogFiles.Sealed one) throws IOException {
         Optional<SegmentInfo> info = IndexRepair.read(files, one.path(), one.firstLsn(), report);
         if (info.isEmpty() && one.segment() < Math.max(from.firstUnindexedSegment(), lastIndexed)) {
-            info = Optional.of(IndexRepair.rebuild(files, one, segments, logTag));
+            info = Optional.of(IndexRepair.rebuild(
+                    files, one, segments, logTag, context.clock().wallMs()));
         }
         SegmentFile file = SegmentFile.sealed(files, one.path());
         boolean behind = one.segment() >= from.segment();
         boolean indexed = info.isPresent();
-        Segment segment =
-                indexed ? Segment.sealed(info.get(), file) : Segment.unindexed(one.segment(), one.firstLsn(), file);
+        Segment segment = indexed
+                ? Segment.sealed(info.get(), file)
+                : Segment.unindexed(one.segment(), one.firstLsn(), file, context.clock());
         segments.add(segment);
         Optional<LostEntries> before = report.lost();
         if (behind || !indexed) {
@@ -378,7 +385,8 @@ public final class LogRecovery {
                 continue;
             }
             replay.resumeAt(firstLsn);
-            Segment segment = Segment.unindexed(next.segment(), firstLsn, SegmentFile.active(files, next.path()));
+            Segment segment = Segment.unindexed(
+                    next.segment(), firstLsn, SegmentFile.active(files, next.path()), context.clock());
             ended = replay.replay(segment, false) && !continuesAfter(unsealed, next);
             if (segment.endPosition() == 0) {
                 segment.close();

@@ -10,6 +10,7 @@ import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.LogTables;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,21 +29,23 @@ final class SealedSegments {
     private final SegmentSet segments;
     private final int logTag;
     private final LossReport report;
+    private final NodeClock clock;
     /** Sorted segments whose index had to be rebuilt from incomplete data. */
     private final Set<SegmentManifest.Lost> incomplete = new HashSet<>();
 
-    SealedSegments(LogFiles files, SegmentSet segments, int logTag, LossReport report) {
+    SealedSegments(LogFiles files, SegmentSet segments, int logTag, LossReport report, NodeClock clock) {
         this.files = files;
         this.segments = segments;
         this.logTag = logTag;
         this.report = report;
+        this.clock = clock;
     }
 
     /** Opens a sorted segment that is not compacted. */
     Segment sorted(SegmentManifest.Sorted named) throws IOException {
         Path file = files.directory().resolve(named.file());
         Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
-        SegmentInfo info = read.orElse(named.info(System.currentTimeMillis()));
+        SegmentInfo info = read.orElse(named.info(clock.wallMs()));
         if (read.isEmpty()) {
             IndexRepair.sorted(files, file, info, segments, logTag, (position, reason) -> {
                 incomplete.add(new SegmentManifest.Lost(named.firstOrdinal(), named.lastOrdinal()));
@@ -67,7 +70,7 @@ final class SealedSegments {
             if (named.isCompacted()) {
                 Path file = files.directory().resolve(named.file());
                 Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
-                SegmentInfo info = read.orElse(named.info(System.currentTimeMillis()));
+                SegmentInfo info = read.orElse(named.info(clock.wallMs()));
                 boolean usable = read.isPresent()
                         || IndexRepair.compacted(
                                 files, file, info, named.run(), segments.compacted(), logTag, corruption(named, file));
@@ -146,7 +149,7 @@ final class SealedSegments {
     }
 
     /**
-     * Reports a segment that is shorter than its index says.
+     * Reports a segment whose file or valid entries end earlier than its index says.
      *
      * @param replayedTo the LSN after its last entry if it was replayed, otherwise -1
      */
@@ -160,6 +163,13 @@ final class SealedSegments {
                     segment.file().path(),
                     bytes,
                     "the file ends there instead of at " + segment.endPosition() + "; the missing part held " + held);
+        } else if (replayedTo >= 0 && replayedTo < segment.endLsn()) {
+            report.lost(
+                    replayedTo,
+                    segment.endLsn(),
+                    segment.file().path(),
+                    segment.endPosition(),
+                    "the last entries of the file are invalid");
         }
     }
 

@@ -3,7 +3,6 @@ package io.braid.log.recovery;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
-import io.braid.log.entry.EntryType;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
@@ -12,7 +11,6 @@ import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
-import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,7 +97,7 @@ public final class SortedReplay {
         public void onControl(ByteBuffer entry) {
             ByteBuffer copy =
                     ByteBuffer.allocate(EntryHeader.SIZE).put(entry.duplicate()).flip();
-            if (EntryHeader.verifyCrc(copy, 0, crc)) {
+            if (EntryHeader.isIntactControl(copy, 0, crc)) {
                 controls.add(copy);
                 epochs.merge(EntryHeader.leaderEpoch(copy, 0), EntryHeader.lsn(copy, 0), Math::min);
                 entries++;
@@ -134,18 +132,7 @@ public final class SortedReplay {
         void finish() {
             controls.forEach(entry -> tables.onFormat(EntryHeader.counts(entry, 0), EntryHeader.lsn(entry, 0)));
             epochs.forEach(tables::onEpoch);
-            for (ByteBuffer entry : controls) {
-                long idMsb = EntryHeader.topicIdMsb(entry, 0);
-                long idLsb = EntryHeader.topicIdLsb(entry, 0);
-                if (EntryHeader.type(entry, 0) == EntryType.LOG_START) {
-                    tables.onLogStart(idMsb, idLsb, EntryHeader.partition(entry, 0), EntryHeader.baseOffset(entry, 0));
-                } else if (EntryHeader.type(entry, 0) == EntryType.COPY_NOTE) {
-                    int noted = tables.partitions.findOrAdd(idMsb, idLsb, EntryHeader.partition(entry, 0));
-                    tables.onCopyNote(noted, EntryHeader.copyNote(entry, 0), TransactionTable.SETTLED);
-                } else if (EntryHeader.type(entry, 0) == EntryType.TOPIC_DELETED) {
-                    tables.onTopicDeleted(idMsb, idLsb);
-                }
-            }
+            controls.forEach(entry -> ControlReplay.apply(tables, entry, 0));
         }
     }
 

@@ -4,7 +4,6 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
-import io.braid.log.entry.EntryType;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +73,7 @@ final class UnfinishedTruncations {
         try (RangeReader reader = files.open(path)) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
             boolean truncation = scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY
-                    && EntryHeader.type(scanner.buffer(), scanner.header()) == EntryType.TRUNCATION;
+                    && EntryHeader.isTruncation(scanner.buffer(), scanner.header());
             return truncation ? EntryHeader.lsn(scanner.buffer(), scanner.header()) : ANY_LSN;
         }
     }
@@ -91,11 +90,14 @@ final class UnfinishedTruncations {
         }
         if (found && file.sealed()) {
             Files.deleteIfExists(LogFiles.index(file.path()));
+            // An index that outlived the cut would make the removed entries look lost.
+            DurableFiles.force(files.directory());
         }
-        if (found && keep > 0) {
+        if (!found) {
+            DurableFiles.force(file.path()); // A killed process may have cut it without an fsync.
+        } else if (keep > 0) {
             DurableFiles.truncate(file.path(), keep);
-        }
-        if (found && keep == 0) {
+        } else {
             Files.delete(file.path());
         }
         DurableFiles.force(file.path().getParent());

@@ -37,7 +37,12 @@ public final class FileMapping {
     }
 
     static FileMapping of(FileChannel file) throws IOException {
-        return new FileMapping(file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE)));
+        try {
+            return new FileMapping(
+                    file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE)));
+        } catch (UnsupportedOperationException e) {
+            return NONE;
+        }
     }
 
     public boolean covers(long position, long length) {

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Tracks the part of a file that was written in the last few seconds and is therefore almost certainly in the page
  * cache. The rest of an active segment may not be: it can be days old, and all shards together have gigabytes of active
- * segments. Times come from {@link System#nanoTime}. Updated by one thread and read by any.
+ * segments. Times come from the monotonic clock. Updated by one thread and read by any.
  */
 public final class RecentWrites {
     /** Writes within this time are always considered recent. */

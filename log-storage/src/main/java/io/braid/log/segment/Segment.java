@@ -12,6 +12,7 @@ import io.braid.log.index.SegmentInfo;
 import io.braid.log.sorted.IndexFile;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.PartitionTableSnapshot;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -41,6 +42,9 @@ public final class Segment {
 
     /** The in-memory index of an unsealed segment. */
     private ActiveIndex rows;
+
+    /** The clock that dates the writes of an unsealed segment. */
+    private NodeClock clock;
 
     /** The directory entry that was live at the last {@link #holdsLive} check, or null. */
     private DirectoryEntry liveWitness;
@@ -88,9 +92,10 @@ public final class Segment {
     }
 
     /** Creates a segment that is or will be indexed in memory. */
-    public static Segment unindexed(int ordinal, long firstLsn, SegmentFile file) {
+    public static Segment unindexed(int ordinal, long firstLsn, SegmentFile file, NodeClock clock) {
         Segment segment = new Segment(ordinal, ordinal, firstLsn, file);
         segment.rows = new ActiveIndex(ordinal);
+        segment.clock = clock;
         return segment;
     }
 
@@ -251,7 +256,7 @@ public final class Segment {
 
     /** Returns whether the data starting at a position may be absent from the page cache. Any thread. */
     public boolean mayBeCold(long position) {
-        return isSealed() || !file.recent().covers(position, System.nanoTime());
+        return isSealed() || !file.recent().covers(position, clock.nowNs());
     }
 
     /** Returns the index of a sealed segment, opening it on first use. Any thread; blocks. */

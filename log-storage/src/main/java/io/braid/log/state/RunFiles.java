@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /** Stores runs in a directory, in files that are named by a prefix and a random id. Thread-safe; blocks. */
@@ -24,6 +24,7 @@ public final class RunFiles implements RunStore {
 
     private final Path directory;
     private final String prefix;
+    private final RandomGenerator random;
     private final BiConsumer<Path, String> onCorrupt;
 
     /**
@@ -31,9 +32,10 @@ public final class RunFiles implements RunStore {
      *
      * @param onCorrupt receives each corrupt file and the reason, on the thread that read it
      */
-    public RunFiles(Path directory, String prefix, BiConsumer<Path, String> onCorrupt) {
+    public RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt) {
         this.directory = directory;
         this.prefix = prefix;
+        this.random = random;
         this.onCorrupt = onCorrupt;
     }
 
@@ -43,7 +45,7 @@ public final class RunFiles implements RunStore {
 
     @Override
     public long create(Contents contents) throws IOException {
-        long id = ThreadLocalRandom.current().nextLong();
+        long id = random.nextLong();
         FileChannel channel = FileChannel.open(file(id), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         try (channel) {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);

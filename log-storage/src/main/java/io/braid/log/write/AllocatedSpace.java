@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * its tasks.
  */
 public final class AllocatedSpace {
+    private final DiskDriver driver;
     private final Path file;
     private final long capacityBytes;
     private volatile long bytes;
@@ -24,7 +26,8 @@ public final class AllocatedSpace {
      * @param bytes the size of the part that is already allocated
      * @param capacityBytes the size up to which it may be extended
      */
-    AllocatedSpace(Path file, long bytes, long capacityBytes) {
+    AllocatedSpace(DiskDriver driver, Path file, long bytes, long capacityBytes) {
+        this.driver = driver;
         this.file = file;
         this.bytes = bytes;
         this.capacityBytes = capacityBytes;
@@ -61,7 +64,7 @@ public final class AllocatedSpace {
         long end = Math.min(position, capacityBytes);
         try {
             if (!closed && end > bytes) {
-                Preallocation.allocateRange(file, bytes, end);
+                Preallocation.allocateRange(driver, file, bytes, end);
                 bytes = end;
             }
             return !closed;

@@ -1,6 +1,7 @@
 package io.braid.log.write;
 
 import io.braid.log.entry.LogPosition;
+import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,18 @@ public final class FlushMark implements AutoCloseable {
         return bytes.capacity() == SIZE && bytes.getInt(Long.BYTES) == crc(bytes) ? bytes.getLong(0) : 0;
     }
 
-    void write(long forced) throws IOException {
+    /** Updates the mark after a flush, unless the disk has no space for it. */
+    void update(long forced) throws IOException {
+        try {
+            write(forced);
+        } catch (IOException e) {
+            if (!Preallocation.isNoSpace(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private void write(long forced) throws IOException {
         if (channel == null || !channel.isOpen()) {
             channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }

@@ -5,6 +5,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.segment.SegmentFile;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ public final class GroupFlusher implements LogFlusher {
     private final LogListener events;
     private final FailureSink failures;
     private final FlushMark mark;
+    private final NodeClock clock;
     private final Object forcing = new Object();
     private final List<Dirty> dirty = new ArrayList<>();
     private final List<Path> dirtyDirectories = new ArrayList<>();
@@ -49,11 +51,12 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    public GroupFlusher(int shard, LogListener events, FailureSink failures, Path markFile) {
+    public GroupFlusher(int shard, LogListener events, FailureSink failures, Path markFile, NodeClock clock) {
         this.shard = shard;
         this.events = events;
         this.failures = failures;
         this.mark = new FlushMark(markFile);
+        this.clock = clock;
     }
 
     /** Resets the position after recovery or truncation, when the entire log is on disk. Shard thread only. */
@@ -137,16 +140,16 @@ public final class GroupFlusher implements LogFlusher {
             long lsn = appendedLsn;
             long logPosition = appendedPosition;
             long bytes = appendedBytes;
-            long started = System.nanoTime();
+            long started = clock.nowNs();
             try {
                 forceAll();
-                mark.write(logPosition);
+                mark.update(logPosition);
             } catch (IOException | RuntimeException e) {
                 failure = e instanceof IOException io ? io : new IOException(e);
                 failures.onFailed(failure);
                 throw failure;
             }
-            events.onFlushed(shard, bytes - flushedBytes, System.nanoTime() - started);
+            events.onFlushed(shard, bytes - flushedBytes, clock.nowNs() - started);
             flushedPosition = logPosition;
             flushedBytes = bytes;
             flushedLsn = lsn;

@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,6 +47,7 @@ public final class PagesAhead {
 
     private final AtomicReference<Request> due = new AtomicReference<>();
     private final boolean enabled;
+    private final NodeClock clock;
     private ActiveFile file = ActiveFile.NONE;
     private long requested;
     private long requestedNs;
@@ -58,7 +60,8 @@ public final class PagesAhead {
      *
      * @param enabled false if every append is fsynced, because an fsync writes entire folios
      */
-    public PagesAhead(boolean enabled) {
+    public PagesAhead(boolean enabled, NodeClock clock) {
+        this.clock = clock;
         this.enabled = enabled;
     }
 
@@ -68,7 +71,7 @@ public final class PagesAhead {
         if (enabled) {
             file = new ActiveFile(channel, bytes);
             requested = 0;
-            requestedNs = System.nanoTime() - 2 * FAST_NS;
+            requestedNs = clock.nowNs() - 2 * FAST_NS;
         }
     }
 
@@ -104,7 +107,7 @@ public final class PagesAhead {
     }
 
     private void request(long needed) {
-        long nowNs = System.nanoTime();
+        long nowNs = clock.nowNs();
         boolean first = requested == 0;
         boolean fast = nowNs - requestedNs < FAST_NS;
         boolean busy = nowNs - requestedNs < FAST_NS / 4;
@@ -130,7 +133,7 @@ public final class PagesAhead {
         Request request = due.getAndSet(null);
         return request == null
                 ? Optional.empty()
-                : Optional.of(() -> request.file().prepareInBackground(request.to(), request.chunkBytes()));
+                : Optional.of(() -> request.file().prepareInBackground(request.to(), request.chunkBytes(), clock));
     }
 
     /** The active segment's file. Thread-safe. */
@@ -162,14 +165,14 @@ public final class PagesAhead {
          * if the processor is saturated, because the fsyncs and checkpoints that share this thread would starve.
          */
         @SuppressWarnings("ThreadPriorityCheck")
-        void prepareInBackground(long to, int chunkBytes) {
+        void prepareInBackground(long to, int chunkBytes, NodeClock clock) {
             boolean yields = true;
             while (prepared < Math.min(to, bytes)) {
                 prepareChunk(to, chunkBytes);
                 if (yields) {
-                    long startNs = System.nanoTime();
+                    long startNs = clock.nowNs();
                     Thread.yield();
-                    yields = System.nanoTime() - startNs < SATURATED_NS;
+                    yields = clock.nowNs() - startNs < SATURATED_NS;
                 }
             }
         }

@@ -78,7 +78,8 @@ public final class SegmentPreallocator {
     private void create(NextFile next, long nowMs, int scheduledRound) {
         try {
             Path file = next.queue().resolve("ready-" + created.incrementAndGet() + ChronicleFiles.PREALLOCATED_SUFFIX);
-            Preallocation.allocate(file, next.allocatedBytes(), SegmentWriter.fileBytes(next.bytes()));
+            Preallocation.allocate(
+                    directory.driver(), file, next.allocatedBytes(), SegmentWriter.fileBytes(next.bytes()));
             if (isCanceled(scheduledRound) || ready.getAndSet(new Ready(file, next)) != null) {
                 Files.deleteIfExists(file);
             }
@@ -117,20 +118,23 @@ public final class SegmentPreallocator {
             }
             Files.move(file.file(), target);
             long allocatedBytes = Math.max(file.size().allocatedBytes(), wanted.allocatedBytes());
-            return new AllocatedSpace(adopted, Math.min(allocatedBytes, wanted.bytes()), wanted.bytes());
+            return new AllocatedSpace(
+                    directory.driver(), adopted, Math.min(allocatedBytes, wanted.bytes()), wanted.bytes());
         }
         if (file != null) {
             Files.deleteIfExists(file.file());
         }
         Files.deleteIfExists(target);
-        Preallocation.allocate(target, wanted.allocatedBytes(), SegmentWriter.fileBytes(wanted.bytes()));
-        return new AllocatedSpace(adopted, wanted.allocatedBytes(), wanted.bytes());
+        Preallocation.allocate(
+                directory.driver(), target, wanted.allocatedBytes(), SegmentWriter.fileBytes(wanted.bytes()));
+        return new AllocatedSpace(directory.driver(), adopted, wanted.allocatedBytes(), wanted.bytes());
     }
 
     /** Allocates more of a claimed file, or deletes it if that fails. */
-    private static void extend(Ready file, long allocatedBytes) throws IOException {
+    private void extend(Ready file, long allocatedBytes) throws IOException {
         try {
-            Preallocation.allocateRange(file.file(), file.size().allocatedBytes(), allocatedBytes);
+            Preallocation.allocateRange(
+                    directory.driver(), file.file(), file.size().allocatedBytes(), allocatedBytes);
         } catch (IOException e) {
             Files.deleteIfExists(file.file());
             throw Preallocation.isNoSpace(e) ? new LogFullException(e.getMessage()) : e;

@@ -1,5 +1,7 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.DiskDriver;
+import io.braid.log.disk.DocumentQueue;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryHeader;
@@ -13,31 +15,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
-import net.openhft.chronicle.bytes.Bytes;
-import net.openhft.chronicle.bytes.BytesStore;
-import net.openhft.chronicle.bytes.SyncMode;
-import net.openhft.chronicle.queue.ExcerptAppender;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
-import net.openhft.chronicle.wire.DocumentContext;
-import net.openhft.posix.PosixAPI;
 
 /**
- * Writes documents of entries to the active segment through Chronicle's appender.
+ * Writes documents of entries to the active segment through a {@link DocumentQueue}.
  *
  * <p>A small document is copied into Chronicle's mapping, whose pages have been prepared. For a large document, the
  * space is only reserved in the mapping, and one gathering write stores the bytes and allocates their pages. Either
  * way, the document becomes visible when Chronicle sets its header. Owned by the shard thread.
  */
 public final class SegmentWriter implements AutoCloseable {
-    /**
-     * On newer JVMs, Netty's direct buffers belong to a shared memory session and Chronicle cannot get their address,
-     * so they are staged through an array. This affects only small documents, because large ones are not copied.
-     */
-    private static final boolean STAGE_DIRECT_BUFFERS = Runtime.version().feature() >= 22;
-
     /** The number of bytes that Chronicle maps at a time. A mapping costs only address space. */
-    private static final int BLOCK_BYTES = 4 << 20;
+    static final int BLOCK_BYTES = 4 << 20;
 
     /**
      * Documents of at least this size are written with a system call instead of copied. This is the measured break-even
@@ -51,24 +39,18 @@ public final class SegmentWriter implements AutoCloseable {
     /** An upper bound on the size of Chronicle's headers and first index at the start of a file. */
     public static final int HEAD_BYTES = 32 << 10;
 
-    private static final int MADV_RANDOM = 1;
     /** The size of the frame header that precedes a document's entries. */
     public static final int FRAME_BYTES = 4;
 
-    private static final int CREATE_TIMEOUT_MS = 500;
     private static final int SCRATCH_BYTES = FRAME_BYTES + EntryHeader.SIZE;
 
     private final Path directory;
-    private final SegmentCycle cycle;
-    private final SingleChronicleQueue queue;
-    private final ExcerptAppender appender;
+    private final DocumentQueue queue;
     private final CRC32C crc = new CRC32C();
 
     private FileChannel channel;
     private long endPosition;
-    private BytesStore<?, ?> advised;
     private final PagesAhead pagesAhead;
-    private byte[] staging = new byte[0];
     private ByteBuffer headers = ByteBuffer.allocateDirect(0);
     private ByteBuffer[] headerSlices = new ByteBuffer[0];
     private ByteBuffer[] gathered = new ByteBuffer[0];
@@ -80,19 +62,11 @@ public final class SegmentWriter implements AutoCloseable {
      * @param directory a directory for Chronicle without any cycle files
      * @param pagesAhead prepares the pages of the active file
      */
-    public SegmentWriter(Path directory, int firstSegment, PagesAhead pagesAhead) {
+    public SegmentWriter(DiskDriver driver, Path directory, int firstSegment, PagesAhead pagesAhead)
+            throws IOException {
+        this.queue = driver.openQueue(directory, firstSegment);
         this.pagesAhead = pagesAhead;
         this.directory = directory;
-        this.cycle = new SegmentCycle(firstSegment);
-        this.queue = SingleChronicleQueueBuilder.binary(directory.toFile())
-                .rollCycle(cycle)
-                .blockSize(BLOCK_BYTES)
-                .timeoutMS(CREATE_TIMEOUT_MS)
-                .checkInterrupts(false)
-                .syncMode(SyncMode.NONE)
-                .build();
-        this.appender = queue.createAppender();
-        this.appender.singleThreadedCheckDisabled(true);
     }
 
     /**
@@ -103,7 +77,7 @@ public final class SegmentWriter implements AutoCloseable {
         return (capacityBytes / BLOCK_BYTES + 1) * BLOCK_BYTES + BLOCK_BYTES / 4;
     }
 
-    static Path cycleFile(Path directory, int segment) {
+    public static Path cycleFile(Path directory, int segment) {
         return directory.resolve(ChronicleFiles.name(segment) + ChronicleFiles.FILE_SUFFIX);
     }
 
@@ -120,8 +94,8 @@ public final class SegmentWriter implements AutoCloseable {
      */
     public SegmentFile start(int segment, long capacityBytes, SegmentStore store) throws IOException {
         pagesAhead.leave();
-        cycle.segment(segment);
-        rollNow();
+        queue.roll(segment);
+        endPosition = 0;
         SegmentFile file = SegmentFile.active(store, cycleFile(directory, segment));
         channel = file.channel();
         pagesAhead.start(channel, capacityBytes);
@@ -149,8 +123,8 @@ public final class SegmentWriter implements AutoCloseable {
         encodeHeaders(entries, logTag, forced);
         return writeDocument(entries.bytes(), new Content() {
             @Override
-            public void copy(Bytes<?> target) {
-                SegmentWriter.this.copy(entries, target);
+            public void copy(long start) throws IOException {
+                SegmentWriter.this.copy(entries, start);
             }
 
             @Override
@@ -164,8 +138,8 @@ public final class SegmentWriter implements AutoCloseable {
     public long append(ReplicatedRun run, int number) throws IOException {
         return writeDocument(run.documentBytes(number), new Content() {
             @Override
-            public void copy(Bytes<?> target) {
-                SegmentWriter.this.copy(run, number, target);
+            public void copy(long start) throws IOException {
+                SegmentWriter.this.copy(run, number, start);
             }
 
             @Override
@@ -177,8 +151,8 @@ public final class SegmentWriter implements AutoCloseable {
 
     /** The content of a document. */
     private interface Content {
-        /** Copies the content to the write position and advances that position. */
-        void copy(Bytes<?> target);
+        /** Copies the content into the open document. */
+        void copy(long start) throws IOException;
 
         /** Writes the content at a position in the file. */
         void writeAt(long start) throws IOException;
@@ -190,49 +164,25 @@ public final class SegmentWriter implements AutoCloseable {
         } else {
             pagesAhead.beforeWrite(endPosition + HEAD_BYTES + size);
         }
-        DocumentContext document = appender.writingDocument();
-        adviseRandom(document.wire().bytes().bytesStore());
-        long start = document.wire().bytes().writePosition();
+        long start = queue.begin();
         boolean complete = false;
         try {
-            Bytes<?> bytes = document.wire().bytes();
             if (size < WRITE_FROM_BYTES) {
-                content.copy(bytes);
+                content.copy(start);
             } else {
                 content.writeAt(start);
-                bytes.writeSkip(size);
             }
             complete = true;
         } catch (RuntimeException e) {
             throw new IOException("append failed", e);
         } finally {
             if (!complete) {
-                document.wire().bytes().writePosition(start);
-                document.rollbackOnClose();
+                queue.rollback();
             }
-            document.close();
         }
+        queue.commit(size);
         endPosition = start + size;
         return start;
-    }
-
-    /**
-     * Disables read-around for faults in a newly mapped block. With a large readahead, the kernel would allocate and
-     * zero megabytes that are about to be overwritten.
-     */
-    private void adviseRandom(BytesStore<?, ?> mapped) {
-        if (mapped != advised) {
-            advised = mapped;
-            PosixAPI.posix().madvise(mapped.addressForRead(mapped.start()), mapped.realCapacity(), MADV_RANDOM);
-        }
-    }
-
-    /** Creates the new file by opening a document, which makes Chronicle roll, and then discarding it. */
-    private void rollNow() {
-        DocumentContext document = appender.writingDocument();
-        document.rollbackOnClose();
-        document.close();
-        endPosition = 0;
     }
 
     private void encodeHeaders(EntryBatch entries, int logTag, long forced) {
@@ -256,39 +206,22 @@ public final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    private void copy(EntryBatch entries, Bytes<?> bytes) {
-        long at = bytes.writePosition();
+    private void copy(EntryBatch entries, long start) throws IOException {
+        long at = start;
         for (int i = 0; i < entries.size(); i++) {
             ByteBuffer payload = entries.payload(i);
-            bytes.write(at, headers, i * SCRATCH_BYTES + FRAME_BYTES, EntryHeader.SIZE);
-            copy(payload, payload.position(), payload.remaining(), bytes, at + EntryHeader.SIZE);
-            for (long pad = at + EntryHeader.SIZE + payload.remaining(); pad < at + entries.entryBytes(i); pad++) {
-                bytes.writeByte(pad, (byte) 0);
-            }
+            queue.put(at, headers, i * SCRATCH_BYTES + FRAME_BYTES, EntryHeader.SIZE);
+            queue.put(at + EntryHeader.SIZE, payload, payload.position(), payload.remaining());
+            queue.pad(at + EntryHeader.SIZE + payload.remaining(), at + entries.entryBytes(i));
             at += entries.entryBytes(i);
         }
-        bytes.writePosition(at);
     }
 
-    private void copy(ReplicatedRun run, int number, Bytes<?> bytes) {
-        long at = bytes.writePosition();
+    private void copy(ReplicatedRun run, int number, long start) throws IOException {
+        long at = start;
         for (int piece = run.firstPiece(number); piece < run.endPiece(number); piece++) {
-            copy(run.bytes(), run.pieceStart(piece), run.pieceBytes(piece), bytes, at);
+            queue.put(at, run.bytes(), run.pieceStart(piece), run.pieceBytes(piece));
             at += run.pieceBytes(piece);
-        }
-        bytes.writePosition(at);
-    }
-
-    private void copy(ByteBuffer from, int index, int length, Bytes<?> bytes, long at) {
-        if (from.isDirect() && STAGE_DIRECT_BUFFERS) {
-            staging = staging.length < length ? new byte[2 * length] : staging;
-            from.get(index, staging, 0, length);
-            bytes.write(at, staging, 0, length);
-        } else if (from.hasArray()) {
-            // Chronicle would ignore the buffer's array offset.
-            bytes.write(at, from.array(), from.arrayOffset() + index, length);
-        } else if (length > 0) {
-            bytes.write(at, from, index, length);
         }
     }
 
@@ -347,7 +280,6 @@ public final class SegmentWriter implements AutoCloseable {
     @Override
     public void close() {
         pagesAhead.leave();
-        appender.close();
         queue.close();
     }
 }

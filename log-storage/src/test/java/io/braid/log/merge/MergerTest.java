@@ -14,6 +14,8 @@ import io.braid.log.segment.SegmentSet;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.TableSnapshot;
+import io.braid.log.write.NativeDriver;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +35,8 @@ class MergerTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        DirectoryState state = new DirectoryState(directory, LogConfig.defaults(), LogListener.NONE);
+        DirectoryState state = new DirectoryState(
+                directory, LogConfig.defaults(), LogListener.NONE, NodeRuntime.SYSTEM, new NativeDriver());
         LogContext context = new LogContext(1, new LogFiles(directory), LogListener.NONE, state);
         merger = new Merger(context, budget, null, reclaim, new LiveManifest(context), log);
         merger.start();
@@ -68,6 +71,15 @@ class MergerTest {
         budget.leave(OTHER_SHARD);
         assertThat(poll(1_002)).isPresent();
         assertThat(log.snapshots).as("the first was dropped instead of waiting").isEqualTo(2);
+    }
+
+    /** Such a scan would later skip the segments of the first merge, and plan a merge across them. */
+    @Test
+    void noScanStartsWhileAResultIsUnapplied() {
+        poll(0).orElseThrow().run();
+        reclaim.raise();
+        assertThat(poll(100_000)).isEmpty();
+        assertThat(log.snapshots).isOne();
     }
 
     private static final class FakeLog implements MergeableLog {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -170,7 +171,7 @@ class StateRunsTest {
 
     @Test
     void anInterruptedReaderDoesNotCloseTheRunForOthers(@TempDir Path directory) throws IOException {
-        RunFiles files = new RunFiles(directory, "run-", (file, reason) -> {});
+        RunFiles files = new RunFiles(directory, "run-", NodeRuntime.SYSTEM.random(), (file, reason) -> {});
         StateRuns runs = StateRuns.NONE.with(source(range(0, 10)), 10, 0, (key, value) -> true, files, budget);
         Thread.currentThread().interrupt();
         assertThatThrownBy(runs::verify).isInstanceOf(ClosedChannelException.class);

@@ -2,6 +2,7 @@ package io.braid.log.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -43,7 +44,7 @@ class PagesAheadTest {
     }
 
     private PagesAhead started() {
-        PagesAhead ahead = new PagesAhead(true);
+        PagesAhead ahead = new PagesAhead(true, NodeRuntime.SYSTEM.clock());
         ahead.start(channel, FILE_BYTES);
         return ahead;
     }
@@ -115,7 +116,7 @@ class PagesAheadTest {
 
     @Test
     void disabledWhenEveryAppendIsFsynced() throws IOException {
-        PagesAhead ahead = new PagesAhead(false);
+        PagesAhead ahead = new PagesAhead(false, NodeRuntime.SYSTEM.clock());
         ahead.start(channel, FILE_BYTES);
         ahead.beforeCopy(900_000);
         assertThat(ahead.take()).isEmpty();

@@ -7,6 +7,7 @@ import io.braid.log.config.LogListener;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.DirectoryState;
 import io.braid.log.files.LogFiles;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 class QueueRemovalTest {
     @Test
     void concurrentPreallocationLeavesTheLogDirectoryWritable(@TempDir Path path) throws Exception {
-        DirectoryState directory = new DirectoryState(path, LogConfig.defaults(), LogListener.NONE);
+        DirectoryState directory = new DirectoryState(
+                path, LogConfig.defaults(), LogListener.NONE, NodeRuntime.SYSTEM, new NativeDriver());
         for (int i = 0; i < 300; i++) {
             Path queue = Files.createDirectory(path.resolve("queue-" + i));
             Thread creator = new Thread(new SegmentPreallocator(directory)

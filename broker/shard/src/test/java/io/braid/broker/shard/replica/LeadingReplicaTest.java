@@ -36,7 +36,7 @@ class LeadingReplicaTest {
 
         assertThat(store.nextLsn()).isZero();
         f.write(leader, TestBatches.plain(0, 1, 0));
-        assertThat(store.entries().get(0).type()).isEqualTo(EntryType.EPOCH_START);
+        assertThat(store.entries().get(0).type()).isSameAs(EntryType.EPOCH_START);
         assertThat(store.nextLsn()).isEqualTo(2);
     }
 
@@ -52,7 +52,7 @@ class LeadingReplicaTest {
         assertThat(store.entries().stream().filter(e -> e.type() == EntryType.EPOCH_START))
                 .extracting(MemoryStore.Entry::epoch)
                 .containsExactly(5, 6);
-        assertThat(store.entries().get(2).type()).isEqualTo(EntryType.EPOCH_START);
+        assertThat(store.entries().get(2).type()).isSameAs(EntryType.EPOCH_START);
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class MemoryStore implements ShardStore {
             long lsn,
             long nextLsn,
             int epoch,
-            byte type,
+            EntryType type,
             long idMsb,
             long idLsb,
             int partition,
@@ -172,7 +172,7 @@ public final class MemoryStore implements ShardStore {
                     in.getLong(),
                     in.getLong(),
                     in.getInt(),
-                    in.get(),
+                    EntryType.of(in.get()),
                     in.getLong(),
                     in.getLong(),
                     in.getInt(),
@@ -212,7 +212,7 @@ public final class MemoryStore implements ShardStore {
             out.putLong(e.lsn())
                     .putLong(e.nextLsn())
                     .putInt(e.epoch())
-                    .put(e.type())
+                    .put(e.type().code())
                     .putLong(e.idMsb())
                     .putLong(e.idLsb());
             out.putInt(e.partition()).putLong(e.offset()).putInt(payload.length).put(payload);

@@ -12,6 +12,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.config.FlushMode;
+import io.braid.log.entry.EntryType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -434,7 +435,7 @@ class ReplicationRandomTest {
             long end = 0;
             for (int i = 0; i < b.store.index(b.replica.commitLsn()); i++) {
                 MemoryStore.Entry e = b.store.entries().get(i);
-                if (e.partition() == partition && e.type() == io.braid.log.entry.EntryType.BATCH) {
+                if (e.partition() == partition && e.type() == EntryType.BATCH) {
                     java.nio.ByteBuffer batch =
                             java.nio.ByteBuffer.wrap(java.util.HexFormat.of().parseHex(e.payload()));
                     end = io.braid.protocol.records.BatchHeader.lastOffset(batch, 0) + 1;

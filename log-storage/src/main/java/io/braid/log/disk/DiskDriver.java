@@ -1,0 +1,16 @@
+package io.braid.log.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The disk operations that need native code, so that a path's file system cannot provide them. Thread-safe; blocks. */
+public interface DiskDriver {
+    /** Returns the free bytes on a file's disk, or 0 if the file does not exist. */
+    long usableSpace(Path file) throws IOException;
+
+    /** Allocates the blocks of a range and extends the file to cover it. Returns false if that fails for any reason. */
+    boolean allocate(Path file, long from, long bytes) throws IOException;
+
+    /** Opens a queue in a directory that has no segment files. */
+    DocumentQueue openQueue(Path directory, int firstSegment) throws IOException;
+}
