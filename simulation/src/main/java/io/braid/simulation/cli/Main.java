@@ -3,6 +3,7 @@ package io.braid.simulation.cli;
 import io.braid.simulation.Bug;
 import io.braid.simulation.Feature;
 import io.braid.simulation.Simulation;
+import io.braid.simulation.log.LogSimulation;
 import io.braid.simulation.scale.ScaleCommand;
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import picocli.CommandLine;
@@ -48,9 +50,12 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--steps",
             paramLabel = "M",
-            defaultValue = "" + Simulation.DEFAULT_STEPS,
-            description = "Number of events during fault injection (default: ${DEFAULT-VALUE}).")
-    private int steps;
+            description = "Number of events during fault injection (default: " + Simulation.DEFAULT_STEPS + ", or "
+                    + LogSimulation.DEFAULT_STEPS + " with --log).")
+    private Integer steps;
+
+    @Option(names = "--log", description = "Simulates the shared log on faulty disks instead of a cluster.")
+    private boolean log;
 
     @Option(
             names = "--bug",
@@ -100,7 +105,18 @@ public final class Main implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new CommandLine.ParameterException(
                         spec.commandLine(), "unknown bug '" + bug + "'; use --bug list to see the names"));
+        if (log && (planted != Bug.NONE || !featureNames.equals(List.of("all")))) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--bug and --features apply only to clusters; remove them or --log");
+        }
         return seeds == null ? one(planted, out) : many(planted, out);
+    }
+
+    private Simulation.Outcome run(long runSeed, Set<Feature> features, Bug planted, Consumer<String> lines) {
+        return log
+                ? new LogSimulation(runSeed, steps == null ? LogSimulation.DEFAULT_STEPS : steps, lines).run()
+                : new Simulation(runSeed, steps == null ? Simulation.DEFAULT_STEPS : steps, features, planted, lines)
+                        .run();
     }
 
     private Set<Feature> features() {
@@ -119,8 +135,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private int one(Bug planted, PrintWriter out) {
-        Simulation.Outcome outcome =
-                new Simulation(seed, steps, features(), planted, trace ? line -> print(out, line) : null).run();
+        Simulation.Outcome outcome = run(seed, features(), planted, trace ? line -> print(out, line) : null);
         print(out, outcome.describe());
         if (outcome.violation() != null && trace) {
             outcome.violation().printStackTrace(out);
@@ -151,7 +166,7 @@ public final class Main implements Callable<Integer> {
         long started = System.nanoTime();
         List<Simulation.Outcome> broken = LongStream.rangeClosed(from, to)
                 .parallel()
-                .mapToObj(each -> new Simulation(each, steps, features, planted, null).run())
+                .mapToObj(each -> run(each, features, planted, null))
                 .peek(outcome -> {
                     events.addAndGet(outcome.steps());
                     simulatedMs.addAndGet(outcome.simulatedMs());

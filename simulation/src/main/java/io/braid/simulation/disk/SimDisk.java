@@ -1,0 +1,141 @@
+package io.braid.simulation.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A machine's disk and page cache, and their faults. Faults are timed by changes and never by reads, because caches that
+ * the whole JVM shares make the number of reads vary between runs.
+ */
+public final class SimDisk {
+    private static final long UNLIMITED = 1L << 40;
+    private static final int[] SURVIVAL_PERCENTS = {0, 30, 60, 90, 98};
+
+    /** A fault that strikes in place of a change. */
+    public enum Fault {
+        /** The process dies: this and all later operations of its mount fail. */
+        KILL,
+        /** One change fails with an I/O error. */
+        FAIL_ONCE,
+        /** All changes fail until the next mount. */
+        FAIL,
+        /** Another program takes all free space. */
+        FILL
+    }
+
+    final SimDirectory root = new SimDirectory();
+    private final RandomGenerator random;
+    private final Consumer<String> trace;
+    private SimFileSystem mounted;
+    private long capacityBytes = UNLIMITED;
+    private Fault fault;
+    private int changesLeft;
+    private boolean failed;
+
+    /** Creates an empty disk, which describes each change to {@code trace}. */
+    public SimDisk(RandomGenerator random, Consumer<String> trace) {
+        this.random = random;
+        this.trace = trace;
+    }
+
+    /** Returns the root directory for a new process. The paths and channels of earlier processes stop working. */
+    public Path mount() {
+        mounted = new SimFileSystem(this);
+        fault = null;
+        failed = false;
+        return mounted.getPath("/");
+    }
+
+    /** Returns false if the process has died. */
+    public boolean isMounted() {
+        return mounted != null;
+    }
+
+    boolean isMounted(SimFileSystem files) {
+        return mounted == files;
+    }
+
+    /** Returns whether the current process has received an I/O error. */
+    public boolean hasFailed() {
+        return failed;
+    }
+
+    /** Schedules a fault after a number of successful changes, in place of any scheduled fault. */
+    public void strikeAfter(int changes, Fault next) {
+        fault = next;
+        changesLeft = changes;
+    }
+
+    /** Kills the process. The page cache survives. */
+    public void kill() {
+        mounted = null;
+    }
+
+    /** Kills the process, and loses a random part of everything that was not fsynced. */
+    public void losePower() {
+        int percent = SURVIVAL_PERCENTS[random.nextInt(SURVIVAL_PERCENTS.length)];
+        trace.accept("power loss, " + percent + "% survives");
+        kill();
+        root.losePower(() -> random.nextInt(100) < percent);
+    }
+
+    /** Leaves only this much free space. Deleting files frees more. */
+    public void fill(long freeBytes) {
+        trace.accept("free space drops to " + freeBytes);
+        capacityBytes = root.usedBytes() + freeBytes;
+    }
+
+    public boolean isFilled() {
+        return capacityBytes != UNLIMITED;
+    }
+
+    /** Restores the free space and cancels the scheduled fault. */
+    public void heal() {
+        capacityBytes = UNLIMITED;
+        fault = null;
+    }
+
+    /** Flips one bit of a file without any error, so that all later reads return corrupt data. */
+    public void corrupt(Path file) throws IOException {
+        long position = mounted.provider().file(file).corrupt(random);
+        trace.accept("corrupt " + file + " at " + position);
+    }
+
+    long capacityBytes() {
+        return capacityBytes;
+    }
+
+    long freeBytes() {
+        return Math.max(0, capacityBytes - root.usedBytes());
+    }
+
+    /** Admits a change that allocates {@code bytes}, or throws the error that prevents it. */
+    void admit(String change, long bytes) throws IOException {
+        trace.accept(change);
+        if (fault != null && changesLeft-- <= 0) {
+            strike();
+        }
+        if (bytes > 0 && isFilled() && bytes > freeBytes()) {
+            throw new IOException("No space left on device");
+        }
+    }
+
+    private void strike() throws IOException {
+        Fault due = fault;
+        fault = due == Fault.FAIL ? due : null;
+        trace.accept("fault " + due);
+        switch (due) {
+            case KILL -> {
+                kill();
+                throw new IOException("the process was killed");
+            }
+            case FAIL, FAIL_ONCE -> {
+                failed = true;
+                throw new IOException("Input/output error");
+            }
+            case FILL -> fill(0);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.braid.simulation.disk;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/** The contents of a sparse file, both in the page cache and on the disk. */
+final class SimFile implements Inode {
+    static final int PAGE_BYTES = 4096;
+    private static final int SECTOR_BYTES = 512;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+    // A hole is null. A clean page is the same array in both tables, and is copied before it is changed.
+    private byte[][] cached = new byte[0][];
+    private byte[][] durable = new byte[0][];
+    private long size;
+    private long durableSize;
+    private int usedPages;
+
+    long size() {
+        return size;
+    }
+
+    @Override
+    public long usedBytes() {
+        return (long) usedPages * PAGE_BYTES;
+    }
+
+    /** Returns the space that writing a range would allocate. */
+    long missingBytes(long from, long bytes) {
+        long missing = 0;
+        for (int i = (int) (from / PAGE_BYTES); i < pagesFor(from + bytes); i++) {
+            missing += page(cached, i) == null ? PAGE_BYTES : 0;
+        }
+        return missing;
+    }
+
+    void allocate(long from, long bytes) {
+        int end = pagesFor(from + bytes);
+        cached = end > cached.length ? Arrays.copyOf(cached, end) : cached;
+        for (int i = (int) (from / PAGE_BYTES); i < end; i++) {
+            if (cached[i] == null) {
+                cached[i] = ZEROS;
+                usedPages++;
+            }
+        }
+        size = Math.max(size, from + bytes);
+    }
+
+    /** Returns the number of bytes read, or -1 at the end of the file. */
+    int read(ByteBuffer target, long position) {
+        if (position >= size) {
+            return target.hasRemaining() ? -1 : 0;
+        }
+        long end = Math.min(size, position + target.remaining());
+        for (long at = position; at < end; ) {
+            int offset = (int) (at % PAGE_BYTES);
+            int length = (int) Math.min(PAGE_BYTES - offset, end - at);
+            target.put(contents(cached, (int) (at / PAGE_BYTES)), offset, length);
+            at += length;
+        }
+        return (int) (end - position);
+    }
+
+    void write(ByteBuffer source, long position) {
+        allocate(position, source.remaining());
+        for (long at = position; source.hasRemaining(); ) {
+            int offset = (int) (at % PAGE_BYTES);
+            int length = Math.min(PAGE_BYTES - offset, source.remaining());
+            source.get(dirty((int) (at / PAGE_BYTES)), offset, length);
+            at += length;
+        }
+    }
+
+    private byte[] dirty(int i) {
+        if (cached[i] == ZEROS || cached[i] == page(durable, i)) {
+            cached[i] = cached[i].clone();
+        }
+        return cached[i];
+    }
+
+    void resize(long newSize) {
+        size = newSize;
+        cached = Arrays.copyOf(cached, pagesFor(size));
+        if (size % PAGE_BYTES != 0 && cached[cached.length - 1] != null) {
+            Arrays.fill(dirty(cached.length - 1), (int) (size % PAGE_BYTES), PAGE_BYTES, (byte) 0);
+        }
+        usedPages = (int) Arrays.stream(cached).filter(Objects::nonNull).count();
+    }
+
+    @Override
+    public void force() {
+        durable = cached.clone();
+        durableSize = size;
+    }
+
+    /** Keeps the changed size and each dirty page if {@code survives} says so. A page may also be torn between sectors. */
+    void losePower(BooleanSupplier survives) {
+        long newSize = size == durableSize || survives.getAsBoolean() ? size : durableSize;
+        cached = Arrays.copyOf(cached, pagesFor(newSize));
+        for (int i = 0; i < cached.length; i++) {
+            if (cached[i] == null) {
+                cached[i] = page(durable, i);
+            } else if (cached[i] != contents(durable, i) && !survives.getAsBoolean()) {
+                cached[i] = torn(i, survives);
+            }
+        }
+        resize(newSize);
+        force();
+    }
+
+    private byte[] torn(int i, BooleanSupplier survives) {
+        byte[] page = contents(durable, i).clone();
+        for (int at = 0; at < PAGE_BYTES; at += SECTOR_BYTES) {
+            if (survives.getAsBoolean()) {
+                System.arraycopy(cached[i], at, page, at, SECTOR_BYTES);
+            }
+        }
+        return page;
+    }
+
+    /** Durably flips a bit of a nonzero byte, because most zeros are padding. Returns its position, or -1 if there is none. */
+    long corrupt(RandomGenerator random) {
+        int[] written = IntStream.range(0, cached.length)
+                .filter(i -> !Arrays.equals(contents(cached, i), ZEROS))
+                .toArray();
+        if (written.length == 0) {
+            return -1;
+        }
+        int i = written[random.nextInt(written.length)];
+        int[] offsets =
+                IntStream.range(0, PAGE_BYTES).filter(at -> cached[i][at] != 0).toArray();
+        int at = offsets[random.nextInt(offsets.length)];
+        dirty(i)[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        force();
+        return (long) i * PAGE_BYTES + at;
+    }
+
+    private static int pagesFor(long bytes) {
+        return Math.toIntExact((bytes + PAGE_BYTES - 1) / PAGE_BYTES);
+    }
+
+    private static byte[] page(byte[][] table, int i) {
+        return i < table.length ? table[i] : null;
+    }
+
+    private static byte[] contents(byte[][] table, int i) {
+        return Objects.requireNonNullElse(page(table, i), ZEROS);
+    }
+}

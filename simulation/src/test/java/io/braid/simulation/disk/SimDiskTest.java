@@ -1,0 +1,69 @@
+package io.braid.simulation.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.log.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class SimDiskTest {
+    private interface Changes {
+        void apply(Path root) throws IOException;
+    }
+
+    /** Returns the contents that a file can have after a power loss, with one character for each sector. */
+    private static Set<String> outcomes(Changes changes) throws IOException {
+        Set<String> found = new HashSet<>();
+        for (int seed = 0; seed < 200; seed++) {
+            SimDisk disk = new SimDisk(new SplittableRandom(seed), change -> {});
+            changes.apply(disk.mount());
+            disk.losePower();
+            Path file = disk.mount().resolve("file");
+            found.add(Files.exists(file) ? Files.readString(file).replaceAll("(.).{511}", "$1") : "missing");
+        }
+        return found;
+    }
+
+    @Test
+    void unsyncedWriteTearsBetweenSectors() throws IOException {
+        assertThat(outcomes(root -> {
+                    DurableFiles.writeAtomically(root.resolve("file"), "a".repeat(1024));
+                    Files.writeString(root.resolve("file"), "b".repeat(1024), StandardOpenOption.WRITE);
+                }))
+                .containsOnly("aa", "ab", "ba", "bb");
+    }
+
+    @Test
+    void fsyncOfAFileDoesNotCoverItsName() throws IOException {
+        assertThat(outcomes(root -> DurableFiles.force(Files.writeString(root.resolve("file"), "a"))))
+                .containsOnly("a", "missing");
+    }
+
+    @Test
+    void unsyncedRenameIsAtomic() throws IOException {
+        assertThat(outcomes(root -> {
+                    DurableFiles.writeAtomically(root.resolve("file"), "old");
+                    DurableFiles.force(Files.writeString(root.resolve("next"), "new"));
+                    Files.move(root.resolve("next"), root.resolve("file"), StandardCopyOption.ATOMIC_MOVE);
+                }))
+                .containsOnly("old", "new");
+    }
+
+    @Test
+    void killedProcessLeavesItsWritesButCannotAddAny() throws IOException {
+        SimDisk disk = new SimDisk(new SplittableRandom(1), change -> {});
+        Path file = Files.writeString(disk.mount().resolve("file"), "a");
+        disk.kill();
+        Path restarted = disk.mount();
+        assertThatThrownBy(() -> Files.writeString(file, "b")).isInstanceOf(IOException.class);
+        assertThat(Files.readString(restarted.resolve("file"))).isEqualTo("a");
+    }
+}
