@@ -74,6 +74,7 @@ class LogArchitectureTest {
             .or(simpleName("ObjectFile"))
             .or(simpleName("DeferredBatches"))
             .or(simpleName("SortedOutput"))
+            .or(simpleName("Replacements"))
             .or(simpleName("PackedIndexBuilder"));
 
     /**

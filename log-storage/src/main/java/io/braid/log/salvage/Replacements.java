@@ -100,8 +100,7 @@ final class Replacements implements AutoCloseable {
     private static List<ByteBuffer> intactControls(Path path) throws IOException {
         try (SortedFile file = SortedFile.open(SegmentStore.LOCAL, path, CatalogEntry.SHARED)) {
             return file.controls().stream()
-                    .filter(control ->
-                            EntryHeader.plausible(control, 0) && EntryHeader.verifyCrc(control, 0, new CRC32C()))
+                    .filter(control -> EntryHeader.isIntactControl(control, 0, new CRC32C()))
                     .toList();
         }
     }
