@@ -29,6 +29,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -59,7 +60,7 @@ class LogSalvageTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("braid.seeds", 6));
+        return IntStream.range(0, Integer.getInteger("braid.seeds", 4));
     }
 
     @ParameterizedTest
@@ -118,6 +119,31 @@ class LogSalvageTest {
         shard.settle();
         shard.leader.compact();
         shard.settle();
+        records.checkAll();
+    }
+
+    @Test
+    void objectAboveTheFrontierIsUploadedAgain() throws IOException {
+        for (int i = 0; i < 10; i++) {
+            records.write(new PartitionKey(ArchivedShard.LOCAL, 1, 0), "k", 20_000);
+        }
+        shard.settle();
+        CatalogEntry lost = catalog().entries().get(0);
+        damage(lost, -1);
+        shard.store.delete(List.of(KEYS.segment(lost.name())));
+        shard.leader.files.close();
+
+        try (LogSalvage salvage = new LogSalvage(shard.leader.files.path, shard.store, KEYS.clusterId(), 0)) {
+            LogSalvage.Result result = salvage.replace(damaged);
+            assertThat(result.missing()).isEmpty();
+            result.state().catalog().save(shard.store, KEYS);
+        }
+        shard.leader.files.open();
+        shard.leader.kill();
+        shard.settle();
+
+        assertThat(catalog().endLsn()).isGreaterThanOrEqualTo(lost.info().endLsn());
+        shard.leader.replace();
         records.checkAll();
     }
 

@@ -230,7 +230,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     /** Takes a restore point and returns its id. Any thread may call this. */
     public String backUp() throws IOException, InterruptedException {
-        Commands.Outcome outcome = braid(List.of("backup", "create", "--bootstrap", bootstrap()));
+        Commands.Outcome outcome = braid(List.of("backup", "create", "--quick", "--bootstrap", bootstrap()));
         requireSuccess(outcome, "backup", "create");
         Matcher point = Pattern.compile("point=(\\S+)").matcher(outcome.output());
         if (!point.find()) {
@@ -246,7 +246,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         for (int node = 1; node <= size(); node++) {
             List<String> arguments = new ArrayList<>(
                     List.of("restore", "--from", setup.settings().get(SharedStore.URL), "--point", point));
-            arguments.addAll(List.of("--cluster-id", "restored", "--brokers", brokers));
+            arguments.addAll(List.of("--cluster-id", "restored", "--brokers", brokers, "--resume-retention"));
             List<String> start = command(node);
             arguments.addAll(start.subList(start.indexOf("start") + 1, start.size()));
             requireSuccess(braid(arguments, COPY_TIMEOUT), "restore");

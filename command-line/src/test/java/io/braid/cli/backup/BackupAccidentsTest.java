@@ -72,7 +72,8 @@ class BackupAccidentsTest {
             String restore = BackupSupport.restore(store, store, dir.resolve("restored"));
             if (!intervalMs.equals("-1")) {
                 WAIT.until(() -> objects(store, ".point").size() > 1);
-                assertThat(failure(restore)).contains("lost records after restore point " + good);
+                // The newest point can expire while the command loads it.
+                WAIT.until(() -> failure(restore).contains("lost records after restore point " + good));
             }
             braid(restore + " --point " + hold);
 

@@ -10,6 +10,7 @@ import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
 import io.braid.image.EmptyPools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,6 +92,23 @@ class ClusterRestoreTest {
     }
 
     @Test
+    void holdThroughAnyBrokerDelaysErasure() throws Exception {
+        try (var cluster = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store))) {
+            TestNode node = cluster.node(2);
+            cluster.createTopic("t", PARTITIONS, Map.of());
+            BackupSupport.create(node);
+            String[] status = {"storage", "status", "--bootstrap", node.bootstrap()};
+
+            braid(node, "backup hold audit");
+            assertThat(CommandLineRun.of(status).out()).contains("erasure=blocked", "held without an end");
+            braid(node, "backup hold audit audit --for 90d");
+            assertThat(CommandLineRun.of(status).out())
+                    .contains("holds of restore points end")
+                    .doesNotContain("without an end");
+        }
+    }
+
+    @Test
     void transactionsAndTheirOffsetsAreAtomic() throws Exception {
         backUpTransactions(source -> {});
     }
@@ -125,6 +143,7 @@ class ClusterRestoreTest {
             }
             load.get();
             original = read(source.node(1), "t", 0);
+            assertThat(braid(source.node(1), "backup list")).doesNotContain("lost-after", "damaged");
         }
 
         int nodes = 3;

@@ -50,6 +50,10 @@ class RestoreFromS3Test {
             braid(BackupSupport.restore(bucket, target, dir.resolve("restored"))
                             .replace("file://" + bucket, "s3://bucket")
                     + " --config " + settings(server, "target") + " --source-config " + settings(server, "source"));
+            assertThat(BackupSupport.failure("backup copy --from s3://bucket --to s3://bucket/copy --config "
+                            + settings(server, "source") + " --target-config " + settings(server, "target")))
+                    .as("the second store has its own credentials")
+                    .contains("bucket/copy", "InvalidAccessKeyId");
         } finally {
             server.stop(0);
         }

@@ -14,19 +14,26 @@ public final class StorageReport extends VendorMessage {
     private long lastBackupMs;
     private String backupFailure;
     private StoreChecks checks;
+    private long heldUntilMs;
 
     public StorageReport() {
-        this("", List.of(), -1, "", StoreChecks.NONE);
+        this("", List.of(), -1, "", StoreChecks.NONE, -1);
     }
 
     public StorageReport(
-            String url, List<ShardStorage> replicas, long lastBackupMs, String backupFailure, StoreChecks checks) {
+            String url,
+            List<ShardStorage> replicas,
+            long lastBackupMs,
+            String backupFailure,
+            StoreChecks checks,
+            long heldUntilMs) {
         super(ReplicationApis.STORAGE_REPORT);
         this.url = url;
         this.replicas = replicas;
         this.lastBackupMs = lastBackupMs;
         this.backupFailure = backupFailure;
         this.checks = checks;
+        this.heldUntilMs = heldUntilMs;
     }
 
     /** Returns the broker's store, or an empty string. */
@@ -52,6 +59,11 @@ public final class StorageReport extends VendorMessage {
         return checks;
     }
 
+    /** Returns the end of the longest hold of a restore point, {@link Long#MAX_VALUE} if it has no end, or -1. */
+    public long heldUntilMs() {
+        return heldUntilMs;
+    }
+
     @Override
     protected void encode(ByteWriter out) {
         out.writeString(url);
@@ -71,10 +83,12 @@ public final class StorageReport extends VendorMessage {
     @Override
     protected void encodeExtension(ByteWriter out) {
         checks.write(out);
+        out.writeLong(heldUntilMs);
     }
 
     @Override
     protected void decodeExtension(ByteReader in) {
         checks = StoreChecks.read(in);
+        heldUntilMs = in.readLong();
     }
 }

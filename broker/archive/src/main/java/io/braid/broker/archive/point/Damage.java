@@ -48,7 +48,7 @@ public final class Damage {
         }
     }
 
-    /** Checks a shard's catalog and the sizes of its archived objects, and downloads those whose keys match. */
+    /** Checks a shard's catalog and the sizes of its archived objects, and downloads those whose keys match or that a replica found corrupt. */
     public void checkArchive(ShardBackup shard, Predicate<String> downloads) throws IOException {
         if (shard.catalog().isEmpty()) {
             return;
@@ -61,6 +61,7 @@ public final class Damage {
                         THREADS, shard.loadCatalog(store, point).orElseThrow().entries(), entry -> {
                             String key = keys.segment(entry.name());
                             if (downloads.test(key)
+                                    || sizes.containsKey(keys.damaged(entry.name()))
                                     || sizes.getOrDefault(key, -1L)
                                             != entry.object().sizeBytes()) {
                                 check(key, () -> ObjectFormat.verify(store, key, entry.object()));

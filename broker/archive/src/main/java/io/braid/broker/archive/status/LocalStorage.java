@@ -2,6 +2,7 @@ package io.braid.broker.archive.status;
 
 import io.braid.broker.archive.backup.BackupStatus;
 import io.braid.broker.archive.fence.FencedStore;
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.ShardStorage;
@@ -67,7 +68,13 @@ public record LocalStorage(
                         all.stream().map(Replica::storage).toList(),
                         exists ? backup.lastSuccessMs() : -1,
                         backup.scheduling() ? backup.failure() : "",
-                        checks(all)));
+                        checks(all),
+                        backup.scheduling()
+                                ? backup.holds().stream()
+                                        .mapToLong(Hold::untilMs)
+                                        .max()
+                                        .orElse(-1)
+                                : -1));
     }
 
     private CompletableFuture<Optional<Replica>> query(int shardId, StorageAction action) {

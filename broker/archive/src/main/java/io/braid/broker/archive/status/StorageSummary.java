@@ -1,5 +1,6 @@
 package io.braid.broker.archive.status;
 
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
@@ -44,12 +45,20 @@ record StorageSummary(String url, ClusterImage image, Map<Integer, StorageReport
         checkStore(checks(), problems);
         image.brokers().forEach(broker -> checkBroker(broker.id(), problems));
         checkShards(leaders, replicas, problems);
+        long heldUntilMs = reports.values().stream()
+                .mapToLong(StorageReport::heldUntilMs)
+                .max()
+                .orElse(-1);
+        if (heldUntilMs == Hold.FOREVER) {
+            problems.add("a restore point is held without an end, so its records are never erased; find it with"
+                    + " braid backup list, and release it or hold it again with --for");
+        }
         return new StorageStatus(
                 url,
                 leaders,
                 leaders.size() == image.shards().size(),
                 lastBackupMs,
-                forecast.of(leaders, replicas, lastBackupMs, nowMs),
+                forecast.of(leaders, replicas, lastBackupMs, heldUntilMs == Hold.FOREVER ? -1 : heldUntilMs, nowMs),
                 problems);
     }
 

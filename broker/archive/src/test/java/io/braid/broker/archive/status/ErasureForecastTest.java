@@ -14,8 +14,12 @@ class ErasureForecastTest {
     }
 
     private static List<String> forecast(long lastBackupMs, ShardStorage... replicas) {
+        return forecast(lastBackupMs, -1, replicas);
+    }
+
+    private static List<String> forecast(long lastBackupMs, long heldUntilMs, ShardStorage... replicas) {
         return new ErasureForecast(5000, 30, 1000, 2)
-                .of(List.of(replicas[0]), List.of(replicas), lastBackupMs, NOW).stream()
+                .of(List.of(replicas[0]), List.of(replicas), lastBackupMs, heldUntilMs, NOW).stream()
                         .map(step -> step.location() + " " + (step.byMs() - NOW))
                         .toList();
     }
@@ -46,5 +50,10 @@ class ErasureForecastTest {
         assertThat(forecast(NOW - 100, shard(0, -1, 1))).containsExactly("backups 1000", "garbage 1004");
         assertThat(forecast(NOW - 2000, shard(0, -1, 1))).containsExactly("backups 0", "garbage 4");
         assertThat(forecast(-1, shard(0, -1, 0))).isEmpty();
+    }
+
+    @Test
+    void holdDelaysErasureBeyondTheRetention() {
+        assertThat(forecast(NOW, NOW + 9000, shard(0, -1, 1))).containsExactly("backups 9100", "garbage 9104");
     }
 }
