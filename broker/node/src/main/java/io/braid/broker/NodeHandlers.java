@@ -371,7 +371,6 @@ final class NodeHandlers implements AutoCloseable {
                 config.remoteStorage(),
                 archive.fenced().map(store -> store),
                 metadata,
-                authorizer,
                 shards,
                 peers));
         backups.addTo(builder);

@@ -138,7 +138,7 @@ public final class Mirroring implements AutoCloseable {
                 OperatorApis.DESCRIBE_MIRRORS,
                 new DescribeMirrorsHandler(node.metadata(), node.authorizer(), activities, node.background()),
                 OperatorApis.ALTER_MIRROR,
-                new AlterMirrorHandler(node.metadata(), node.authorizer(), node.background(), node.logins()),
+                new AlterMirrorHandler(node.metadata(), node.background(), node.logins()),
                 OperatorApis.MIRROR_TOPICS,
                 new MirrorTopicsHandler(node.metadata(), node.authorizer(), node.background())));
         handlers.forEach(

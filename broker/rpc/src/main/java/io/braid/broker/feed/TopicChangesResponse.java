@@ -71,13 +71,13 @@ public final class TopicChangesResponse extends FeedResponse {
     }
 
     @Override
-    void encodeFields(ByteWriter out) {
-        view.write(out);
+    void encodeBody(ByteWriter out) {
+        FeedCodecs.writeBrokerView(out, view);
         out.writeLong(rulesHash);
         writeSettings(out, defaults);
         Map<Map<String, String>, Integer> indexes = new LinkedHashMap<>();
         topics.forEach(topic -> indexes.putIfAbsent(topic.settings(), indexes.size()));
-        out.writeList(List.copyOf(indexes.keySet()), FeedResponse::writeSettings);
+        out.writeList(List.copyOf(indexes.keySet()), TopicChangesResponse::writeSettings);
         out.writeList(topics, (to, topic) -> {
             to.writeString(topic.name());
             to.writeUuid(topic.id());
@@ -88,11 +88,11 @@ public final class TopicChangesResponse extends FeedResponse {
     }
 
     @Override
-    void decodeFields(ByteReader in) {
-        view = BrokerView.read(in);
+    void decodeBody(ByteReader in) {
+        view = FeedCodecs.readBrokerView(in);
         rulesHash = in.readLong();
         defaults = readSettings(in);
-        List<Map<String, String>> settings = in.readList(FeedResponse::readSettings);
+        List<Map<String, String>> settings = in.readList(TopicChangesResponse::readSettings);
         topics = in.readList(from -> withoutExtension(
                 from.readString(), from.readUuid(), from.readVarint(), at(settings, from.readVarint())));
         next = in.readString();
@@ -136,5 +136,13 @@ public final class TopicChangesResponse extends FeedResponse {
             throw new MalformedException("a topic refers to settings " + index + " of " + settings.size());
         }
         return settings.get(index);
+    }
+
+    private static void writeSettings(ByteWriter out, Map<String, String> settings) {
+        out.writeMap(settings, ByteWriter::writeString, ByteWriter::writeString);
+    }
+
+    private static Map<String, String> readSettings(ByteReader in) {
+        return in.readMap(ByteReader::readString, ByteReader::readString);
     }
 }

@@ -1,13 +1,9 @@
 package io.braid.broker.link;
 
-import io.braid.controller.MirrorCodecs;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -138,83 +134,5 @@ public record MirrorActivity(Totals totals, List<String> errors, List<Partition>
                         .limit(maxPartitions)
                         .toList(),
                 driver.or(other::driver));
-    }
-
-    public void write(ByteWriter out) {
-        out.writeVarint(totals.activePartitions());
-        out.writeVarint(totals.stoppedPartitions());
-        out.writeVarint(totals.failingPartitions());
-        out.writeSigned(totals.lagRecords());
-        out.writeSigned(totals.lagMs());
-        out.writeVarlong(totals.copiedRecords());
-        out.writeVarlong(totals.copiedBytes());
-        out.writeBoolean(totals.complete());
-        MirrorCodecs.writeStrings(out, errors);
-        out.writeList(partitions, MirrorActivity::writePartition);
-        MirrorCodecs.writeOptional(out, driver, MirrorActivity::writeDriver);
-    }
-
-    public static MirrorActivity read(ByteReader in) {
-        return new MirrorActivity(
-                new Totals(
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readSigned(),
-                        in.readSigned(),
-                        in.readVarlong(),
-                        in.readVarlong(),
-                        in.readBoolean()),
-                MirrorCodecs.readStrings(in),
-                in.readList(MirrorActivity::readPartition),
-                MirrorCodecs.readOptional(in, MirrorActivity::readDriver));
-    }
-
-    private static void writePartition(ByteWriter out, Partition partition) {
-        out.writeString(partition.topic());
-        out.writeSigned(partition.partition());
-        out.writeSigned(partition.endOffset());
-        out.writeSigned(partition.sourceEndOffset());
-        out.writeSigned(partition.lagMs());
-        out.writeString(partition.fault());
-        out.writeString(partition.problem());
-    }
-
-    private static Partition readPartition(ByteReader in) {
-        return new Partition(
-                in.readString(),
-                in.readSignedInt(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readString(),
-                in.readString());
-    }
-
-    private static void writeDriver(ByteWriter out, Driver driver) {
-        out.writeSigned(driver.topicsSyncedMs());
-        out.writeSigned(driver.offsetsSyncedMs());
-        out.writeList(driver.notes(), (to, note) -> {
-            to.writeString(note.kind());
-            to.writeString(note.subject());
-            to.writeString(note.message());
-            to.writeString(note.command());
-        });
-        out.writeVarlong(driver.omittedNotes());
-        out.writeList(List.copyOf(driver.waitingFor().entrySet()), (to, entry) -> {
-            to.writeVarlong(entry.getKey());
-            to.writeString(entry.getValue());
-        });
-    }
-
-    private static Driver readDriver(ByteReader in) {
-        return new Driver(
-                in.readSigned(),
-                in.readSigned(),
-                in.readList(
-                        from -> new Note(from.readString(), from.readString(), from.readString(), from.readString())),
-                in.readVarlong(),
-                in.readList(from -> Map.entry(from.readVarlong(), from.readString())).stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first)));
     }
 }

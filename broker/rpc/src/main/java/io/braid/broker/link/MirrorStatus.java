@@ -1,9 +1,6 @@
 package io.braid.broker.link;
 
-import io.braid.controller.MirrorCodecs;
 import io.braid.image.Promotion;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -90,36 +87,5 @@ public record MirrorStatus(
             problems.add("the topics and group offsets have not been synced yet");
         }
         return problems;
-    }
-
-    public void write(ByteWriter out) {
-        out.writeString(name);
-        out.writeString(bootstrapServers);
-        out.writeString(sourceClusterId);
-        MirrorCodecs.writeStrings(out, prefixes);
-        out.writeVarlong(bytesPerSecond);
-        out.writeString(state.name());
-        out.writeSigned(driver);
-        out.writeVarint(topics.mirroring());
-        out.writeVarint(topics.promoting());
-        out.writeVarint(topics.stopping());
-        out.writeVarint(topics.promoted());
-        out.writeVarlong(topics.partitions());
-        out.writeList(promotions, MirrorCodecs::writePromotion);
-        activity.write(out);
-    }
-
-    public static MirrorStatus read(ByteReader in) {
-        return new MirrorStatus(
-                in.readString(),
-                in.readString(),
-                in.readString(),
-                MirrorCodecs.readStrings(in),
-                in.readVarlong(),
-                State.valueOf(in.readString()),
-                in.readSignedInt(),
-                new TopicCounts(in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarlong()),
-                in.readList(MirrorCodecs::readPromotion),
-                MirrorActivity.read(in));
     }
 }

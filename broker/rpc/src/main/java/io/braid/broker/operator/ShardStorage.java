@@ -1,12 +1,9 @@
 package io.braid.broker.operator;
 
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
 
 /**
  * One replica's view of its shard's archive. Only the leader knows the upload lag, dead bytes and garbage.
@@ -34,45 +31,6 @@ public record ShardStorage(
         long rewriteByMs,
         long overdueMs,
         String failure) {
-    public static void write(ByteWriter out, ShardStorage one) {
-        LongStream.of(
-                        one.shard,
-                        one.broker,
-                        one.objects,
-                        one.storedBytes,
-                        one.dataBytes,
-                        one.localBytes,
-                        one.pendingBytes,
-                        one.uploadLagMs,
-                        one.deadBytes,
-                        one.garbageObjects,
-                        one.endLsn,
-                        one.archivedLsn,
-                        one.rewriteByMs,
-                        one.overdueMs)
-                .forEachOrdered(out::writeSigned);
-        out.writeString(one.failure);
-    }
-
-    public static ShardStorage read(ByteReader in) {
-        return new ShardStorage(
-                in.readSignedInt(),
-                in.readSignedInt(),
-                in.readSignedInt(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSignedInt(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readSigned(),
-                in.readString());
-    }
-
     /** Returns the totals of some leaders, by their field names in the command line and the HTTP API. */
     public static Map<String, Long> totals(List<ShardStorage> leaders) {
         Map<String, Long> totals = new LinkedHashMap<>();

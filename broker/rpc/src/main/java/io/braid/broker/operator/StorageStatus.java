@@ -1,7 +1,5 @@
 package io.braid.broker.operator;
 
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
 /**
@@ -37,28 +35,5 @@ public record StorageStatus(
             return "blocked";
         }
         return erasure.isEmpty() ? "complete" : "scheduled";
-    }
-
-    void write(ByteWriter out) {
-        out.writeString(url);
-        out.writeList(shards, ShardStorage::write);
-        out.writeBoolean(complete);
-        out.writeSigned(lastBackupMs);
-        out.writeList(erasure, (to, step) -> {
-            to.writeString(step.location());
-            to.writeSigned(step.byMs());
-            to.writeString(step.waitingFor());
-        });
-        out.writeList(problems, ByteWriter::writeString);
-    }
-
-    static StorageStatus read(ByteReader in) {
-        return new StorageStatus(
-                in.readString(),
-                in.readList(ShardStorage::read),
-                in.readBoolean(),
-                in.readSigned(),
-                in.readList(from -> new Erasure(from.readString(), from.readSigned(), from.readString())),
-                in.readList(ByteReader::readString));
     }
 }

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles CreateBackup, ListBackups, VerifyBackup or HoldBackup, on a thread that may wait for the store. */
-record BackupHandler(Backups.Node node, AclOperation permission, Executor thread, Operation operation)
+record BackupHandler(Backups.Node node, Executor thread, Operation operation)
         implements RespondingHandler<BackupRequest, BackupResponse> {
     /** The blocking work of one API. */
     interface Operation {
@@ -26,9 +25,6 @@ record BackupHandler(Backups.Node node, AclOperation permission, Executor thread
 
     @Override
     public CompletableFuture<BackupResponse> respond(Caller caller, short version, BackupRequest request) {
-        if (!node.authorizer().allowsOnCluster(caller, permission)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (node.store().isEmpty()) {
             return rejected(request, Errors.INVALID_REQUEST, Backups.NO_STORE);
         }

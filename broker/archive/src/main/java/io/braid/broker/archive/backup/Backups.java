@@ -1,6 +1,5 @@
 package io.braid.broker.archive.backup;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.archive.point.Damage;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.RestorePoint;
@@ -45,7 +44,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.common.acl.AclOperation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +70,6 @@ public final class Backups implements AutoCloseable {
             RemoteStorageSettings settings,
             Optional<ObjectStore> store,
             MetadataSource metadata,
-            Authorizer authorizer,
             Shards shards,
             PeerCalls peers) {}
 
@@ -99,13 +96,10 @@ public final class Backups implements AutoCloseable {
     public void addTo(HandlerTable.Builder table) {
         table.vendor(
                 api(OperatorApis.CREATE_BACKUP),
-                new BackupHandler(node, AclOperation.ALTER, writer, request -> List.of(create().summary())));
-        table.vendor(
-                api(OperatorApis.LIST_BACKUPS),
-                new BackupHandler(node, AclOperation.DESCRIBE, lister, request -> points().list()));
-        table.vendor(
-                api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, AclOperation.ALTER, verifier, this::verify));
-        table.vendor(api(OperatorApis.HOLD_BACKUP), new BackupHandler(node, AclOperation.ALTER, lister, this::hold));
+                new BackupHandler(node, writer, request -> List.of(create().summary())));
+        table.vendor(api(OperatorApis.LIST_BACKUPS), new BackupHandler(node, lister, request -> points().list()));
+        table.vendor(api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, verifier, this::verify));
+        table.vendor(api(OperatorApis.HOLD_BACKUP), new BackupHandler(node, lister, this::hold));
     }
 
     private List<BackupResponse.Point> verify(BackupRequest request) throws IOException, InterruptedException {

@@ -54,9 +54,6 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
     public CompletableFuture<StorageResponse> respond(Caller caller, short version, StorageRequest request) {
         short api = request.apiKey();
         boolean upload = api == OperatorApis.UPLOAD_SHARDS;
-        if (!authorizer.allowsOnCluster(caller, upload ? AclOperation.ALTER : AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         if (!local.settings().enabled()) {
             return CompletableFuture.completedFuture(
                     upload
@@ -135,7 +132,8 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
                 settings.uploadIntervalMs(),
                 settings.backupRetentionMs(),
                 settings.deleteGraceMs());
-        return new StorageResponse(api, summary.status(forecast, System.currentTimeMillis()), summary.checks());
+        return new StorageResponse(
+                api, summary.status(forecast, System.currentTimeMillis()), Optional.of(summary.checks()));
     }
 
     private CompletableFuture<StorageReport> request(int broker, StorageAction action) {

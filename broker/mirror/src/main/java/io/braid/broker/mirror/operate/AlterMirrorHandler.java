@@ -1,6 +1,5 @@
 package io.braid.broker.mirror.operate;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -24,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles AlterMirror, which requires ALTER on the cluster. The controller decides everything that needs no source. */
@@ -32,16 +30,13 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
     private static final int MAX_MESSAGE_LENGTH = 1_000;
 
     private final MetadataSource metadata;
-    private final Authorizer authorizer;
     private final Executor background;
     private final PermittedLogins logins;
     private final SourceProbe probe = new SourceProbe();
 
-    public AlterMirrorHandler(
-            MetadataSource metadata, Authorizer authorizer, Executor background, PermittedLogins logins) {
+    public AlterMirrorHandler(MetadataSource metadata, Executor background, PermittedLogins logins) {
         this.logins = logins;
         this.metadata = metadata;
-        this.authorizer = authorizer;
         this.background = background;
     }
 
@@ -52,9 +47,6 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
 
     @Override
     public CompletableFuture<AlterMirrorResponse> respond(Caller caller, short version, AlterMirrorRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         if (image.metadataVersion() < MetadataVersion.MIRRORING) {
             return rejected(

@@ -59,9 +59,6 @@ public record DescribeMirrorsHandler(
     @Override
     public CompletableFuture<DescribeMirrorsResponse> respond(
             Caller caller, short version, DescribeMirrorsRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         List<MirrorLink> links = request.link().isEmpty()
                 ? image.mirrorLinks()

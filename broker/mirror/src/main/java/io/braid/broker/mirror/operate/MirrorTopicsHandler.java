@@ -32,9 +32,6 @@ public record MirrorTopicsHandler(MetadataSource metadata, Authorizer authorizer
 
     @Override
     public CompletableFuture<MirrorTopicsResponse> respond(Caller caller, short version, MirrorTopicsRequest request) {
-        if (!authorizer.allowsOnCluster(caller, AclOperation.DESCRIBE)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.CLUSTER_AUTHORIZATION_FAILED));
-        }
         ClusterImage image = metadata.image();
         return CompletableFuture.completedFuture(image.mirrorLink(request.link())
                 .map(link -> page(caller, link, image.topicsAfter(request.scope(), request.after())))
