@@ -2,7 +2,8 @@
 # Tests object storage against a real S3 server on the loopback interface: tests/object-storage.sh [PART ...]
 #   contract  the tests that every object store must pass
 #   node      a node with wrong settings, tiering, kill -9, backup and restore (needs kcat)
-# Runs all parts by default. Installs SeaweedFS from conda-forge into SEAWEEDFS with micromamba. Without either, the test is
+#   download  the benchmark of restoring one topic of 100,000 (needs 3 GB)
+# Runs the first two parts by default. Installs SeaweedFS from conda-forge into SEAWEEDFS with micromamba. Without either, the test is
 # skipped, or fails if CI=true. Uses 20 ports from BASE. MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -159,12 +160,19 @@ backup_and_restore() {
   echo "ok: a node that is restored from the bucket has all records at their offsets, $SECONDS s"
 }
 
+download() {
+  local settings
+  mapfile -t settings < <(sed -nE 's/^remote.storage.(url|s3)/--set=&/p' "$work/node.properties")
+  "$braid" perf archive restore --data "$work" "${settings[@]}"
+}
+
 start_server
 [ $# -gt 0 ] || set -- contract node
 for part in "$@"; do
   case $part in
     contract) contract ;;
     node) wrong_settings; tiering; backup_and_restore ;;
+    download) download ;;
     *) fail "unknown part $part" ;;
   esac
 done

@@ -5,6 +5,7 @@ import io.braid.image.ControllerImage;
 import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
+import io.braid.image.Restore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -431,6 +432,32 @@ public sealed interface Command {
             return change instanceof MirrorChange.DeleteOrphans
                     ? MetadataVersion.UNATTENDED_STANDBY
                     : MetadataVersion.MIRRORING;
+        }
+    }
+
+    /**
+     * Starts or changes a restore.
+     *
+     * @param previousDriver the driver that the sender saw, or {@link #NEW}
+     */
+    record AlterRestore(Restore restore, int previousDriver) implements Command {
+        public static final int NEW = -1;
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.ONLINE_RESTORES;
+        }
+    }
+
+    /** Deletes the replaced topics and creates a restore's topics, all or none, so that no client can take a name in between. */
+    record CreateRestoredTopics(long restoreId, List<Uuid> replaced, CreateTopics create) implements Command {
+        public CreateRestoredTopics {
+            replaced = List.copyOf(replaced);
+        }
+
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.ONLINE_RESTORES;
         }
     }
 

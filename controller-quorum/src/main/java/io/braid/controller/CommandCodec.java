@@ -42,6 +42,7 @@ import java.util.Optional;
 public final class CommandCodec {
     private static final int PROPOSAL_VERSION = 0;
     private static final int MIRROR = 24;
+    private static final int CREATE_RESTORED_TOPICS = 29;
 
     private static final Formats<Command> FORMATS = new Formats<Command>("command")
             .add(
@@ -308,7 +309,13 @@ public final class CommandCodec {
                     27,
                     Command.RemoveShards.class,
                     (out, c) -> out.writeList(c.shardIds(), ByteWriter::writeVarint),
-                    in -> new Command.RemoveShards(in.readList(ByteReader::readVarint)));
+                    in -> new Command.RemoveShards(in.readList(ByteReader::readVarint)))
+            .add(28, Command.AlterRestore.class, RestoreCodecs::writeAlter, RestoreCodecs::readAlter)
+            .add(
+                    CREATE_RESTORED_TOPICS,
+                    Command.CreateRestoredTopics.class,
+                    RestoreCodecs::writeCreate,
+                    RestoreCodecs::readCreate);
 
     private CommandCodec() {}
 
@@ -357,11 +364,11 @@ public final class CommandCodec {
         FORMATS.write(out, command);
     }
 
-    /** Reads a command inside a mirror command. Rejects deeper nesting, which could overflow the stack. */
+    /** Reads a command inside another command. Rejects deeper nesting, which could overflow the stack. */
     static Command readNested(ByteReader in) {
         int type = in.readVarint();
-        if (type == MIRROR) {
-            throw new MalformedException("a mirror command contains another one");
+        if (type == MIRROR || type == CREATE_RESTORED_TOPICS) {
+            throw new MalformedException("a nested command contains another one");
         }
         return FORMATS.read(type, in);
     }

@@ -98,6 +98,12 @@ final class Decisions {
         if (command instanceof Command.AlterControllers alter) {
             return ControllerDecisions.alter(alter, image);
         }
+        if (command instanceof Command.AlterRestore alter) {
+            return RestoreDecisions.alter(alter, image);
+        }
+        if (command instanceof Command.CreateRestoredTopics create) {
+            return RestoreDecisions.create(create, image);
+        }
         if (command instanceof Command.Mirror mirror) {
             return MirrorDecisions.decide(mirror, image, index);
         }

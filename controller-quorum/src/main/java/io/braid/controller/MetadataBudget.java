@@ -93,6 +93,8 @@ public final class MetadataBudget {
             return move.steps().stream().filter(MoveStep::isRequest).count() * Footprint.ofMove();
         } else if (command instanceof Command.AlterConfigs alter) {
             return alter.changes().stream().mapToLong(MetadataBudget::estimate).sum();
+        } else if (command instanceof Command.CreateRestoredTopics restored) {
+            return estimate(restored.create());
         } else if (command instanceof Command.Mirror mirror) {
             return estimate(mirror.change());
         } else if (command instanceof Command.CreateDelegationToken create) {

@@ -87,6 +87,9 @@ public final class MetadataVersion {
     /** From this level on, the metadata stores the subscriptions of share groups, and queues store owners and packed cursors. */
     public static final short QUEUE_SUBSCRIPTIONS = 15;
 
+    /** From this level on, topics and shards can be restored into a running cluster. */
+    public static final short ONLINE_RESTORES = 15;
+
     /** From this level on, queues accept more forms of due times. */
     public static final short QUEUE_TIME_FORMS = 15;
 

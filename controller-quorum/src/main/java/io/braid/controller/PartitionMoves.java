@@ -94,6 +94,10 @@ final class PartitionMoves {
 
     private void request(TopicImage topic, Relocation now, MoveStep.Action action) {
         requireMovable(topic);
+        if (image.restores().blocks(topic, now.partition())) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "topic " + topic.name() + " is being restored; wait for the restore to finish");
+        }
         requireCapacity(topic, now);
         boolean automatic = action instanceof MoveStep.ToShard to && to.automatic();
         if (automatic) {

@@ -231,7 +231,12 @@ public final class RecordCodec {
                         out.writeByte(r.state().id());
                     },
                     in -> new MetadataRecord.MirrorStatesChanged(
-                            in.readUuid(), in.readString(), MirrorState.of(in.readByte())));
+                            in.readUuid(), in.readString(), MirrorState.of(in.readByte())))
+            .add(
+                    27,
+                    MetadataRecord.RestoreChanged.class,
+                    (out, r) -> RestoreCodecs.write(out, r.restore()),
+                    in -> new MetadataRecord.RestoreChanged(RestoreCodecs.read(in)));
 
     private RecordCodec() {}
 

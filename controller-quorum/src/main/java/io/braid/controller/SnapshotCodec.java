@@ -145,6 +145,7 @@ public final class SnapshotCodec {
             image.acls().forEachGrant(grant -> record(new AclsChanged(grant)));
             image.delegationTokens().forEach(token -> record(new DelegationTokenChanged(token)));
             image.mirrorLinks().forEach(link -> record(new MetadataRecord.MirrorLinkChanged(link)));
+            image.restores().all().forEach(restore -> record(new MetadataRecord.RestoreChanged(restore)));
         }
 
         void end() {

@@ -32,6 +32,7 @@ public final class ClusterImage {
             Acls.EMPTY,
             DelegationTokens.NONE,
             List.of(),
+            Restores.NONE,
             List.of(),
             TopicLimits.NONE,
             PrefixRules.NONE,
@@ -76,6 +77,7 @@ public final class ClusterImage {
     private final Acls acls;
     private final DelegationTokens delegationTokens;
     private final List<MirrorLink> mirrorLinks;
+    private final Restores restores;
     /** Derived from configs. */
     private final List<ResourceConfig> clientMetrics;
     /** Derived from configs and topics. */
@@ -107,6 +109,7 @@ public final class ClusterImage {
             Acls acls,
             DelegationTokens delegationTokens,
             List<MirrorLink> mirrorLinks,
+            Restores restores,
             List<ResourceConfig> clientMetrics,
             TopicLimits topicLimits,
             PrefixRules prefixRules,
@@ -127,6 +130,7 @@ public final class ClusterImage {
         this.acls = acls;
         this.delegationTokens = delegationTokens;
         this.mirrorLinks = mirrorLinks;
+        this.restores = restores;
         this.clientMetrics = clientMetrics;
         this.topicLimits = topicLimits;
         this.prefixRules = prefixRules;
@@ -403,6 +407,10 @@ public final class ClusterImage {
         return mirrorLinks.stream().filter(link -> link.id().equals(id)).findFirst();
     }
 
+    public Restores restores() {
+        return restores;
+    }
+
     /** Returns the client metrics subscriptions in name order. Images share the list until a subscription changes. */
     public List<ResourceConfig> clientMetrics() {
         return clientMetrics;
@@ -472,6 +480,7 @@ public final class ClusterImage {
                         && acls.equals(that.acls)
                         && delegationTokens.equals(that.delegationTokens)
                         && mirrorLinks.equals(that.mirrorLinks)
+                        && restores.all().equals(that.restores.all())
                         && topics.sameAs(that.topics)
                         && configs.sameAs(that.configs));
     }

@@ -29,6 +29,7 @@ public final class ImageBuilder {
     private Acls acls;
     private DelegationTokens delegationTokens;
     private List<MirrorLink> mirrorLinks;
+    private Restores restores;
     private List<ResourceConfig> clientMetrics;
     private TopicLimits topicLimits;
     private PrefixRules prefixRules;
@@ -64,6 +65,7 @@ public final class ImageBuilder {
         acls = from.acls();
         delegationTokens = from.delegationTokens();
         mirrorLinks = from.mirrorLinks();
+        restores = from.restores();
         clientMetrics = from.clientMetrics();
         topicLimits = from.topicLimits();
         prefixRules = from.prefixRules();
@@ -104,6 +106,7 @@ public final class ImageBuilder {
                 acls,
                 delegationTokens,
                 mirrorLinks,
+                restores,
                 clientMetrics,
                 topicLimits,
                 prefixRules,
@@ -366,6 +369,10 @@ public final class ImageBuilder {
                 .mapToLong(Footprint::of)
                 .sum();
         mirrorLinks = mirrorLinks.stream().filter(link -> !link.id().equals(id)).toList();
+    }
+
+    void putRestore(Restore restore) {
+        restores = restores.with(restore);
     }
 
     void setTopicMirror(Uuid id, TopicMirror now) {

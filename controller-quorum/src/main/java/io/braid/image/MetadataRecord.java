@@ -252,4 +252,12 @@ public sealed interface MetadataRecord {
             image.nextProducerId(nextProducerId);
         }
     }
+
+    /** A restore into the running cluster started or changed. */
+    record RestoreChanged(Restore restore) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.putRestore(restore);
+        }
+    }
 }

@@ -24,6 +24,9 @@ import io.braid.image.Promotion;
 import io.braid.image.Relocation;
 import io.braid.image.Relocations;
 import io.braid.image.ResourceName;
+import io.braid.image.Restore;
+import io.braid.image.RestoreProgress;
+import io.braid.image.RestoreSpec;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -68,6 +71,17 @@ class CodecTest {
     private static final MirrorSource SOURCE = new MirrorSource("h", SecretSettings.of(Map.of("k", "v")), "c");
     private static final String SOURCE_HEX = "0168" + "01016b0176" + "0163";
 
+    private static final Restore RESTORE = new Restore(
+            7,
+            new RestoreSpec(TopicScope.prefix("a"), "b", List.of(3), true, RestoreSpec.OnConflict.REPLACE),
+            "p",
+            4,
+            Restore.Phase.CANCELING,
+            new RestoreProgress(1, 2, 3, 4, 5, 6, 7, 8, List.of("x")),
+            "e");
+    private static final String RESTORE_HEX =
+            "0000000000000007" + "016101016201030102" + "01700403" + "0102030405060708010178" + "0165";
+
     private static final Relocation RELOCATION = new Relocation(
             1,
             new Location(2, 3),
@@ -101,6 +115,7 @@ class CodecTest {
                         new MetadataRecord.RelocationsChanged(ID, List.of(RELOCATION), 9),
                         "1800" + ID_HEX + "01" + RELOCATION_HEX + "0900"),
                 Arguments.of(new MetadataRecord.PoolRemoved(2), "19000200"),
+                Arguments.of(new MetadataRecord.RestoreChanged(RESTORE), "1b00" + RESTORE_HEX + "00"),
                 Arguments.of(
                         new MetadataRecord.TopicCreated(
                                 new TopicImage(ID, "t", 2, false, topic.placements(), Configs.EMPTY)
@@ -212,6 +227,11 @@ class CodecTest {
                 step(new MoveStep.Release(new Location(1, 2)), "07000104"),
                 step(new MoveStep.ToReplicationFactor(3), "080006"),
                 Arguments.of(new Command.RemoveShards(List.of(5)), "1b00010500"),
+                Arguments.of(new Command.AlterRestore(RESTORE, -1), "1c00" + RESTORE_HEX + "0100"),
+                Arguments.of(
+                        new Command.CreateRestoredTopics(
+                                7, List.of(ID), new Command.CreateTopics(List.of(), new PoolPolicy(2, 1), false)),
+                        "1d00" + "0000000000000007" + "01" + ID_HEX + "07000201000000" + "00"),
                 Arguments.of(
                         new Command.CreateTopics(
                                 List.of(NewTopic.of(ID, "t", 1, 1, Map.of()).withAssignment(List.of(List.of(2)))),

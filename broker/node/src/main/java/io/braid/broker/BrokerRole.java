@@ -200,6 +200,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);
         handlers.backups().addTo(peerHandlers);
+        handlers.restores().addTo(peerHandlers);
         handlers.storage().addTo(peerHandlers);
         this.archive = archive;
         archive.connect(metadata);
@@ -375,6 +376,7 @@ final class BrokerRole implements AutoCloseable {
         emptyTopics.close();
         handlers.mirroring().close();
         handlers.backups().close();
+        handlers.restores().close();
         handlers.stopWatches();
         http.ifPresent(HttpApi::close);
         listeners.close();
@@ -417,6 +419,7 @@ final class BrokerRole implements AutoCloseable {
         handlers.stored().schedule(timers);
         archive.startClaims();
         handlers.backups().schedule(timers);
+        handlers.restores().schedule(timers);
         new ExpiredTokens(config.node().nodeId(), metadata).schedule(timers, config.values());
         if (config.topics().deleteEnabled()) {
             emptyTopics.schedule(timers);

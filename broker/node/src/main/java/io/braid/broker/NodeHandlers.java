@@ -7,6 +7,9 @@ import io.braid.broker.admin.InitProducerIdHandler;
 import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.admin.ResponseLimits;
 import io.braid.broker.archive.backup.Backups;
+import io.braid.broker.archive.online.OnlineRestores;
+import io.braid.broker.archive.online.RestoreIssues;
+import io.braid.broker.archive.online.RestoreNode;
 import io.braid.broker.archive.status.LocalStorage;
 import io.braid.broker.archive.status.StorageHandler;
 import io.braid.broker.audit.AuditedAuthorizer;
@@ -100,6 +103,7 @@ import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -142,6 +146,7 @@ final class NodeHandlers implements AutoCloseable {
     private final QuotaAccounts quotas;
     private final ClientThrottle throttle;
     private final StoredLimits stored;
+    private final OnlineRestores restores;
     private final Mirroring mirroring;
     private final Backups backups;
     /** Set before the listeners open. */
@@ -354,7 +359,12 @@ final class NodeHandlers implements AutoCloseable {
                         request -> moves.send(request),
                         (image, topic) -> topicSettings.of(image, topic).minInsyncReplicas(),
                         quorum::info,
-                        () -> Stream.concat(health.issues().stream(), ViewIssues.of(metadata.image()).stream())
+                        () -> Stream.of(
+                                        health.issues(),
+                                        ViewIssues.of(metadata.image()),
+                                        RestoreIssues.of(
+                                                metadata.image(), config.node().nodeId()))
+                                .flatMap(List::stream)
                                 .toList(),
                         gateways.listeners(),
                         background)
@@ -384,6 +394,19 @@ final class NodeHandlers implements AutoCloseable {
                 archive.fenced());
         storage = new StorageHandler(local, authorizer, peers, background);
         storage.addTo(builder);
+        restores = new OnlineRestores(
+                new RestoreNode(
+                        config,
+                        archive.fenced().map(store -> store),
+                        metadata,
+                        topicSettings,
+                        logs,
+                        archive.reservedBytes(),
+                        backups),
+                shards,
+                groups.coordinator(),
+                peers);
+        restores.addTo(builder, authorizer);
         watch = new WatchHandler(metadata, authorizer, background, GatewayView.of(config));
         builder.vendor(WatchApi.api(WatchApi.KEY), watch);
         builder.vendor(
@@ -453,6 +476,10 @@ final class NodeHandlers implements AutoCloseable {
 
     StorageHandler storage() {
         return storage;
+    }
+
+    OnlineRestores restores() {
+        return restores;
     }
 
     Backups backups() {

@@ -1,6 +1,7 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.Console;
+import io.braid.cli.restore.ShardsRestoreCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -21,6 +22,7 @@ public final class ShardsCommand {
                 .addSubcommand(new ShardsBalanceCommand(console))
                 .addSubcommand(new ShardsDrainCommand(console))
                 .addSubcommand(new ShardsElectCommand(console))
-                .addSubcommand(new ShardsThrottleCommand(console));
+                .addSubcommand(new ShardsThrottleCommand(console))
+                .addSubcommand(new ShardsRestoreCommand(console));
     }
 }

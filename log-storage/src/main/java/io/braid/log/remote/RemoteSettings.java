@@ -32,4 +32,16 @@ public record RemoteSettings(
             long eraseAfterMs) {
         this(compress, objectBytes, uploadIntervalMs, cacheBytes, deleteGraceMs, eraseAfterMs, 86_400_000, 2 << 20);
     }
+
+    public RemoteSettings withCacheBytes(long bytes) {
+        return new RemoteSettings(
+                compress,
+                objectBytes,
+                uploadIntervalMs,
+                bytes,
+                deleteGraceMs,
+                eraseAfterMs,
+                checkIntervalMs,
+                checkBytesPerSecond);
+    }
 }

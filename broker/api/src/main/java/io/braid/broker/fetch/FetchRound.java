@@ -206,6 +206,8 @@ final class FetchRound {
             p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (key.partition() < 0 || key.partition() >= topic.get().partitionCount()) {
             p.locate(topic.get().id(), -1, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        } else if (image.restores().blocks(topic.get(), key.partition())) {
+            p.locate(topic.get().id(), -1, Errors.OFFSET_NOT_AVAILABLE);
         } else if (topic.get().isView()
                 && !params.mayReadPrefix().test(topic.get().viewOf())) {
             p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
@@ -309,8 +311,12 @@ final class FetchRound {
     }
 
     private boolean allRejected() {
-        // The verification tool ignores errors and never backs off, so it always waits.
-        return !params.verifies() && !rejected.isEmpty() && rejected.size() == session.size();
+        // The verification tool ignores errors and never backs off, so it always waits. Neither do consumers back off
+        // during a restore.
+        return !params.verifies()
+                && !rejected.isEmpty()
+                && rejected.size() == session.size()
+                && rejected.stream().noneMatch(p -> p.error() == Errors.OFFSET_NOT_AVAILABLE);
     }
 
     private boolean endsWait(FetchPartition p) {

@@ -85,6 +85,8 @@ public final class PartitionLookup {
                     || a.partition < 0
                     || a.partition >= topic.get().partitionCount()) {
                 a.error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            } else if (now.restores().blocks(topic.get(), a.partition)) {
+                a.error = Errors.OFFSET_NOT_AVAILABLE;
             } else {
                 a.topicId = topic.get().id();
                 a.found = topic.get();

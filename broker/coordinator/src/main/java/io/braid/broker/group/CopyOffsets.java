@@ -19,6 +19,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
 
     private final GroupConfig config;
     private final BiPredicate<ClusterImage, TopicImage> accepts;
+    private boolean restores;
 
     CopyOffsets(
             CopyOffsetsRequest.Group group,
@@ -44,7 +45,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
     /** Copies as many offsets as possible, and returns the most urgent outcome. */
     private Result copy(DecisionContext context, OffsetLookup lookup) {
         boolean inUse = context.group(groupId())
-                .filter(group -> !group.isEmpty() || group.hasPendingMembers() || group.usesQueues())
+                .filter(group -> group.usesQueues() || (!restores && (!group.isEmpty() || group.hasPendingMembers())))
                 .isPresent();
         CommitAdmission admission = new CommitAdmission(context, groupId(), "");
         Result result = Result.COPIED;
@@ -128,5 +129,11 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
 
     private TopicOffsets committed(DecisionContext context, TopicImage topic) {
         return context.state().offsets(groupId(), topic.name(), topic.id());
+    }
+
+    /** Also changes a group that has members, because they wait for the offsets of a restored topic. */
+    CopyOffsets forRestore() {
+        restores = true;
+        return this;
     }
 }

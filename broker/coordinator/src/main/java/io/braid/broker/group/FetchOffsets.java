@@ -152,7 +152,11 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                 && topic != null
                 && topicError == Errors.NONE
                 && context.state().pending().has(groupId(), topic.name(), topic.id(), partition);
-        Errors error = unstable ? Errors.UNSTABLE_OFFSET_COMMIT : topicError;
+        // A consumer that found no offset now would ignore the restored one.
+        boolean restoring = topic != null
+                && topicError == Errors.NONE
+                && context.image().restores().awaitsOffsets(topic);
+        Errors error = unstable || restoring ? Errors.UNSTABLE_OFFSET_COMMIT : topicError;
         OffsetFetchResponsePartitions response = withoutOffset(partition).setErrorCode(error.code());
         if (error == Errors.NONE) {
             response.setCommittedOffset(added ? 0 : -1);

@@ -169,6 +169,11 @@ public final class GroupCoordinator {
         return submit(reply -> new CopyOffsets(group, config, accepts, reply));
     }
 
+    /** Like {@link #copy}, for offsets from a restore point. The group may have members. */
+    public CompletableFuture<CopyOffsetsResponse.Result> restore(CopyOffsetsRequest.Group group) {
+        return submit(reply -> new CopyOffsets(group, config, (image, topic) -> true, reply).forRestore());
+    }
+
     /**
      * Reads the committed offsets of one group.
      *

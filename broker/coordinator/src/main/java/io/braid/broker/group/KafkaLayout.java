@@ -168,6 +168,17 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         return record;
     }
 
+    /** Like {@link #read}, but returns null unless the record is a committed or pending offset, or the tombstone of one. */
+    static GroupRecord readIfOffset(byte[] key, byte[] value) {
+        ByteReader keyIn = new ByteReader(key);
+        ByteReader valueIn = value == null ? null : new ByteReader(value);
+        return switch (readInt16(keyIn)) {
+            case OFFSET_COMMIT -> readOffset(keyIn, valueIn);
+            case OFFSET_PENDING -> readPending(keyIn, valueIn);
+            default -> null;
+        };
+    }
+
     private GroupRecord readOwn(short type, ByteReader key, ByteReader value) {
         if (type < OWN_TYPES + ConsumerGroupRecord.FIRST_TYPE || type > OWN_TYPES + Byte.MAX_VALUE) {
             throw new UnknownFormatException("group record", type, 0);

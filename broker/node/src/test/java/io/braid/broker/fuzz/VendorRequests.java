@@ -50,6 +50,11 @@ final class VendorRequests {
             Map.entry(ScanApis.LOCATE_OFFSETS, "locate:request"),
             Map.entry(ScanApis.LIST_MATCHES, "matches:request"),
             Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
+            Map.entry(
+                    OperatorApis.START_RESTORE,
+                    "string:topic boolean:prefixed string:topic present:shards varint:partition boolean:groups varint:action string:after boolean:validate_only"),
+            Map.entry(OperatorApis.END_RESTORE, "string:after boolean:cancel"),
+            Map.entry(OperatorApis.LIST_RESTORES, ""),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
             Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),

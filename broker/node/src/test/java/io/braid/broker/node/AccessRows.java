@@ -31,17 +31,21 @@ import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMovesRequest;
 import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeShardsRequest;
+import io.braid.broker.operator.EndRestoreRequest;
 import io.braid.broker.operator.ListQueuesRequest;
+import io.braid.broker.operator.ListRestoresRequest;
 import io.braid.broker.operator.MirrorTopicsRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
+import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.GroupMembersRequest;
@@ -712,6 +716,24 @@ final class AccessRows {
         add(OperatorApis.ALTER_MIRROR, names -> AlterMirrorRequest.pause("none"), cluster(ALTER));
         add(OperatorApis.DESCRIBE_BALANCER, names -> new DescribeBalancerRequest(), cluster(DESCRIBE));
         add(OperatorApis.DESCRIBE_MOVES, names -> new DescribeMovesRequest(""), cluster(DESCRIBE));
+        add(
+                OperatorApis.START_RESTORE,
+                names -> new StartRestoreRequest(
+                        new RestoreSpec(
+                                TopicScope.topic(names.topic()),
+                                names.topic(),
+                                List.of(),
+                                false,
+                                RestoreSpec.OnConflict.REPLACE),
+                        "",
+                        false),
+                cluster(ALTER),
+                topic(READ),
+                topic(WRITE),
+                topic(CREATE),
+                topic(DELETE));
+        add(OperatorApis.END_RESTORE, names -> new EndRestoreRequest("none", true), cluster(ALTER));
+        add(OperatorApis.LIST_RESTORES, names -> new ListRestoresRequest(), cluster(DESCRIBE));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.DESCRIBE_STORAGE,

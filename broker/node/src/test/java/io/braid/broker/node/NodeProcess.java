@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A node in a separate process, which a test can kill. */
-final class NodeProcess implements AutoCloseable {
+public final class NodeProcess implements AutoCloseable {
     private static final ClassArchive CLASSES = new ClassArchive();
 
     private final Process process;
@@ -81,7 +81,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** Sends SIGKILL and waits until the process has exited. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 

@@ -61,7 +61,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return started(new TestCluster<>(new ClusterPlan(directory, nodes, settings), TestNode::start));
     }
 
-    static TestCluster<NodeProcess> processes(Path directory, int nodes, String... settings) throws Exception {
+    public static TestCluster<NodeProcess> processes(Path directory, int nodes, String... settings) throws Exception {
         return started(new TestCluster<>(new ClusterPlan(directory, nodes, settings), NodeProcess::start));
     }
 

@@ -19,6 +19,9 @@ public final class OperatorApis {
     public static final short DESCRIBE_STORAGE = 10_110;
     public static final short UPLOAD_SHARDS = 10_111;
     public static final short DESCRIBE_MOVES = 10_117;
+    public static final short START_RESTORE = 10_160;
+    public static final short END_RESTORE = 10_161;
+    public static final short LIST_RESTORES = 10_162;
     public static final short DESCRIBE_MIRRORS = 10_044;
     public static final short ALTER_MIRROR = 10_045;
     public static final short MIRROR_TOPICS = 10_046;
@@ -53,6 +56,21 @@ public final class OperatorApis {
                         DescribeBalancerRequest::new,
                         DescribeBalancerResponse::new)
                 .vendor(DESCRIBE_MOVES, "DescribeMoves", DescribeMovesRequest::new, DescribeMovesResponse::new)
+                .vendor(
+                        START_RESTORE,
+                        "StartRestore",
+                        StartRestoreRequest::new,
+                        () -> new RestoresResponse(START_RESTORE, List.of()))
+                .vendor(
+                        END_RESTORE,
+                        "EndRestore",
+                        EndRestoreRequest::new,
+                        () -> new RestoresResponse(END_RESTORE, List.of()))
+                .vendor(
+                        LIST_RESTORES,
+                        "ListRestores",
+                        ListRestoresRequest::new,
+                        () -> new RestoresResponse(LIST_RESTORES, List.of()))
                 .vendor(RESTART_CHECK, "RestartCheck", RestartCheckRequest::new, RestartCheckResponse::new)
                 .vendor(DESCRIBE_HEALTH, "DescribeHealth", DescribeHealthRequest::new, DescribeHealthResponse::new)
                 .vendor(

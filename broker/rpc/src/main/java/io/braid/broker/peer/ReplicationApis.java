@@ -37,6 +37,7 @@ public final class ReplicationApis {
     public static final short LED_QUEUES = 10_090;
     public static final short REPLICA_LOG = 10_122;
     public static final short BACKUP_STEP = 10_103;
+    public static final short RESTORE_WRITE = 10_163;
     public static final short MOVE = 10_115;
     public static final short SURVIVORS = 10_116;
 
@@ -70,6 +71,7 @@ public final class ReplicationApis {
                 .vendorInAnyOrder(LED_QUEUES, "LedQueues", LedQueuesRequest::new, LedQueuesResponse::new)
                 .vendorInAnyOrder(DEAD_LETTERS, "DeadLetters", DeadLetterRequest::new, DeadLetterResponse::new)
                 .vendorInAnyOrder(BACKUP_STEP, "BackupStep", BackupStepRequest::new, BackupStepResponse::new)
+                .vendorInAnyOrder(RESTORE_WRITE, "RestoreWrite", RestoreWriteRequest::new, RestoreWriteResponse::new)
                 .vendorInAnyOrder(REPLICA_LOG, "ReplicaLog", ReplicaLogRequest::new, ReplicaLogResponse::new)
                 .vendorInAnyOrder(MOVE, "MovePartition", MoveRequest::new, MoveResponse::new)
                 .vendorInAnyOrder(SURVIVORS, "Survivors", SurvivorsRequest::new, SurvivorsResponse::new)

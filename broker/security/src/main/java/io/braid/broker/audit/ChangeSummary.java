@@ -2,8 +2,10 @@ package io.braid.broker.audit;
 
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.BackupRequest;
+import io.braid.broker.operator.EndRestoreRequest;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RedriveQueuesRequest;
+import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.CommandCodec;
 import io.braid.protocol.message.MalformedException;
@@ -139,6 +141,14 @@ final class ChangeSummary {
                             acl.patternTypeFilter(),
                             acl.resourceNameFilter(),
                             acl.hostFilter()));
+        }
+        if (request instanceof StartRestoreRequest start) {
+            return (start.validateOnly() ? "validate " : "") + start.spec().describe() + ": point="
+                    + (start.point().isEmpty() ? "default" : start.point()) + " groups="
+                    + start.spec().groups() + " conflicts=" + start.spec().onConflict();
+        }
+        if (request instanceof EndRestoreRequest end) {
+            return end.restore() + (end.cancel() ? ": cancel" : ": resume retention");
         }
         if (request instanceof RedriveQueuesRequest redrive) {
             return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());

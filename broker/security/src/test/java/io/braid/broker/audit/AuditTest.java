@@ -6,6 +6,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.braid.broker.access.Caller;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.RestoresResponse;
+import io.braid.broker.operator.StartRestoreRequest;
+import io.braid.image.RestoreSpec;
+import io.braid.image.TopicScope;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
@@ -109,6 +114,25 @@ class AuditTest {
                 .containsExactly("event=change principal=\"User:eve\" address=127.0.0.1 client=\"app\""
                         + " request=IncrementalAlterConfigs what=\"TOPIC orders ssl.keystore.password\""
                         + " results={TOPIC_AUTHORIZATION_FAILED=1}");
+    }
+
+    @Test
+    void restoreIsLoggedWithItsTopicsAndOptions() {
+        var spec = new RestoreSpec(TopicScope.topic("a"), "b", List.of(), true, RestoreSpec.OnConflict.REPLACE);
+        RequestContext request = new RequestContext(
+                new ConnectionState(1, "PLAINTEXT", ADDRESS, CALLER.principal()),
+                OperatorApis.START_RESTORE,
+                (short) 0,
+                "app",
+                new StartRestoreRequest(spec, "p", false),
+                new Nobody());
+
+        new ChangeAudit(context -> context.reply(new RestoresResponse(context.apiKey(), List.of()))).handle(request);
+
+        assertThat(lines())
+                .singleElement()
+                .asString()
+                .contains("request=StartRestore", "the topic a as b: point=p groups=true conflicts=REPLACE");
     }
 
     @Test

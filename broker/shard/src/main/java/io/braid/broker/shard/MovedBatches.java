@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Reads the batches of a partition that moves to another shard. Stateless. */
-final class MovedBatches {
+/** Reads the batches of a partition that moves to another shard or is restored. Stateless. */
+public final class MovedBatches {
     private MovedBatches() {}
 
     /** Implements {@link io.braid.broker.move.MoveHost#read}. No thread waits for an object store. */
@@ -32,7 +32,8 @@ final class MovedBatches {
                         readers);
     }
 
-    static byte[] readNow(ReadableRecords view, long compactedEnd, long from, long end, int maxBytes)
+    /** Returns at least one batch, if there is one, in a form that another log can append. Blocks. */
+    public static byte[] readNow(ReadableRecords view, long compactedEnd, long from, long end, int maxBytes)
             throws IOException {
         byte[] batches = EntryRun.takeBytes(view.read(from, maxBytes, true, end, PooledByteBufAllocator.DEFAULT))
                 .array();

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ReadsCommand.class,
             UploadCommand.class,
             SizeCommand.class,
-            ReplaceCommand.class
+            ReplaceCommand.class,
+            RestoreTopicCommand.class
         })
 public final class ArchiveCommand {}

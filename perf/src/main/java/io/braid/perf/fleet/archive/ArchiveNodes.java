@@ -106,8 +106,13 @@ final class ArchiveNodes implements AutoCloseable {
 
     /** Creates topics with a replica on every node, and returns their client. */
     Fleet fleet(String prefix, int partitions, int recordBytes, Map<String, String> configs) throws StepFailed {
-        LoadTopics topics =
-                new LoadTopics(prefix, partitions, Math.min(partitions, PARTITIONS_PER_TOPIC), cluster.size());
+        return fleet(
+                new LoadTopics(prefix, partitions, Math.min(partitions, PARTITIONS_PER_TOPIC), cluster.size()),
+                recordBytes,
+                configs);
+    }
+
+    Fleet fleet(LoadTopics topics, int recordBytes, Map<String, String> configs) throws StepFailed {
         Fleet fleet = new Fleet(brokers(), topics, recordBytes, limit, steps);
         fleets.add(fleet);
         try (Admin admin = Admin.create(brokers().forKafka())) {
@@ -127,6 +132,28 @@ final class ArchiveNodes implements AutoCloseable {
                 admin.incrementalAlterConfigs(Map.of(topic, changes)).all().get();
             }
         }
+    }
+
+    /** Runs a command against node 1, and returns its output. */
+    String braid(String... words) throws StepFailed, IOException {
+        Path output = store.resolveSibling("command.out");
+        List<String> command = new ArrayList<>(List.of(BraidNodes.command().toString()));
+        command.addAll(List.of(words));
+        command.add("--bootstrap=127.0.0.1:" + cluster.address(1).getPort());
+        steps.run("braid " + String.join(" ", words), 0, () -> {
+            Process process = new ProcessBuilder(command)
+                    .redirectOutput(output.toFile())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            try {
+                if (process.waitFor() != 0) {
+                    throw new IOException("the command failed");
+                }
+            } finally {
+                process.destroyForcibly();
+            }
+        });
+        return Files.readString(output);
     }
 
     NodeMetrics metrics() throws IOException {

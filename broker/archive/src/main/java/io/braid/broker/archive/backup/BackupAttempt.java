@@ -16,6 +16,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import io.braid.image.Relocations;
+import io.braid.image.Restore;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
@@ -117,6 +118,11 @@ final class BackupAttempt {
         }
         if (after.shards().size() != before.shards().size()) {
             throw new IOException("a shard was removed during the cut");
+        }
+        for (Restore restore : after.restores().all()) {
+            if (!restore.isRunning() && !before.restores().all().contains(restore)) {
+                throw new IOException("the restore " + restore.name() + " ended during the cut");
+            }
         }
         for (MirrorLink link : after.mirrorLinks()) {
             if (!before.mirrorLink(link.id())

@@ -2,6 +2,7 @@ package io.braid.broker.archive.backup;
 
 import io.braid.broker.archive.point.Damage;
 import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.config.PointRetention;
@@ -303,6 +304,17 @@ public final class Backups implements AutoCloseable {
 
     private ObjectStore store() {
         return node.store().orElseThrow();
+    }
+
+    /** Compares the shards' logs with the newest point now, and returns the index with the resulting markers. Blocks. */
+    public PointIndex findLosses() throws IOException {
+        try {
+            LostRecords.hold(store(), points().index(), new PointLeaders(node.metadata(), this::send));
+            return points().index();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the broker is stopping", e);
+        }
     }
 
     private RestorePoints points() {

@@ -38,7 +38,7 @@ public final class CopyStaging {
     private final List<Staged> staged = new ArrayList<>();
     private final IntHashSet rows = new IntHashSet();
     private int leaderEpoch;
-    /** The staged batches and records of mirrors. Moves are not traffic, which the balancer would react to. */
+    /** The staged batches and records of mirrors. Moves and restores are not traffic, which the balancer would react to. */
     private int mirrored;
 
     private long records;
@@ -265,9 +265,11 @@ public final class CopyStaging {
         makeRoom();
         long end = BatchHeader.lastOffset(batch, 0) + 1;
         long note = CopyNote.ofBatch(BatchHeader.leaderEpoch(batch, 0), end == copy.endOffset() ? copy.syncedMs() : 0);
-        if (!copy.isMoved()) {
+        if (!copy.keepsEpochs()) {
             // A client that holds an epoch from another cluster would wait forever for this shard to reach it.
             BatchHeader.setLeaderEpoch(batch, 0, leaderEpoch);
+        }
+        if (!copy.isMoved() && !copy.isRestored()) {
             mirrored++;
             records += BatchHeader.count(batch, 0);
         }

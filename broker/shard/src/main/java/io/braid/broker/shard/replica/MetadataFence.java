@@ -2,6 +2,7 @@ package io.braid.broker.shard.replica;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
+import io.braid.image.Restore;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -57,6 +58,26 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
         return newest.get()
                 .topic(topicId)
                 .filter(topic -> topic.acceptsCopies() && !topic.isOrphanedCopy() && partition < topic.partitionCount())
+                .isPresent();
+    }
+
+    /** Returns whether the latest metadata reserves the partition for a restore. */
+    boolean isRestoring(Uuid topicId, int storedAs) {
+        ClusterImage image = newest.get();
+        return !image.restores().running().isEmpty()
+                && image.topic(topicId)
+                        .filter(topic -> image.restores().blocks(topic, topic.partitionAt(storedAs)))
+                        .isPresent();
+    }
+
+    /** Returns whether the latest metadata lets a restore append to the partition. */
+    boolean acceptsRestore(long restoreId, Uuid topicId, int storedAs) {
+        ClusterImage image = newest.get();
+        return image.restores()
+                .get(restoreId)
+                .filter(Restore::isRunning)
+                .flatMap(restore ->
+                        image.topic(topicId).filter(topic -> restore.covers(topic, topic.partitionAt(storedAs))))
                 .isPresent();
     }
 }

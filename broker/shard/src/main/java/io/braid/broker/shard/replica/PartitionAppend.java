@@ -70,7 +70,7 @@ public final class PartitionAppend {
 
     /** Returns whether a move copies these batches from another shard. */
     public boolean isMoved() {
-        return copy != null && partition >= PartitionKey.FIRST_MOVED;
+        return copy != null && !copy.isRestored() && partition >= PartitionKey.FIRST_MOVED;
     }
 
     /** Returns the id of the producer in this cluster, or -1 if there is none. */
@@ -121,7 +121,15 @@ public final class PartitionAppend {
     }
 
     boolean acceptsCopies() {
-        return fence == null || fence.acceptsCopies(topicId, partition);
+        return fence == null
+                || (copy.isRestored()
+                        ? fence.acceptsRestore(copy.restoreId(), topicId, partition)
+                        : fence.acceptsCopies(topicId, partition));
+    }
+
+    /** Returns whether this is a producer's batch for a partition that is being restored. */
+    boolean awaitsRestore() {
+        return copy == null && fence != null && fence.isRestoring(topicId, partition);
     }
 
     /** Sets the user who is charged if the batch opens a transaction. */

@@ -6,7 +6,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One change of a mirrored or moving partition, and its result. The change applies only if the partition ends at
+ * One change of a mirrored, moving or restored partition, and its result. The change applies only if the partition ends at
  * {@link CopiedBatches#fromOffset}, so several can be in flight and a failed one leaves no gap. Submit it only once.
  *
  * <p>The fetcher creates it, the shard thread owns it until the append completes, and the fetcher then reads it.
@@ -19,9 +19,10 @@ public final class PartitionCopy {
     private long syncedMs;
     private byte fault;
     private long mirroredEnd = Long.MAX_VALUE;
-    /** The partition's leader epoch at the source of a move, or -1 for a mirror. */
-    private int movedInEpoch = -1;
+    /** The partition's leader epoch at the source if the batches keep their epochs, otherwise -1. */
+    private int sourceEpoch = -1;
 
+    private long restoreId;
     private CopyRejection rejection;
     private CopyPosition position;
 
@@ -74,12 +75,35 @@ public final class PartitionCopy {
      */
     public PartitionCopy moved(long mirroredEndOffset, int leaderEpoch) {
         mirroredEnd = mirroredEndOffset;
-        movedInEpoch = leaderEpoch;
+        sourceEpoch = leaderEpoch;
         return this;
     }
 
+    /**
+     * Makes this a chunk of a restore.
+     *
+     * @param leaderEpoch the partition's epoch in the restore point if the batches keep their epochs, otherwise -1
+     */
+    public PartitionCopy restored(long id, int leaderEpoch) {
+        restoreId = id;
+        sourceEpoch = leaderEpoch;
+        return this;
+    }
+
+    long restoreId() {
+        return restoreId;
+    }
+
+    boolean isRestored() {
+        return restoreId != 0;
+    }
+
+    boolean keepsEpochs() {
+        return sourceEpoch >= 0;
+    }
+
     boolean isMoved() {
-        return movedInEpoch >= 0;
+        return keepsEpochs() && !isRestored();
     }
 
     long mirroredEnd() {
@@ -88,7 +112,7 @@ public final class PartitionCopy {
 
     /** Returns the leader epoch for an empty batch that marks a gap before the batches, or in place of them. */
     int gapEpoch() {
-        return isMoved() && batches.count() > 0 ? BatchHeader.leaderEpoch(batches.bytes(), 0) : movedInEpoch;
+        return keepsEpochs() && batches.count() > 0 ? BatchHeader.leaderEpoch(batches.bytes(), 0) : sourceEpoch;
     }
 
     public Uuid topicId() {

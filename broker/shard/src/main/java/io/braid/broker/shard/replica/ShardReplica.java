@@ -227,6 +227,8 @@ public final class ShardReplica {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (append.isTopicDeleted() || commit.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
+        } else if (append.awaitsRestore()) {
+            reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
         } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
         } else if (append.copy() == null && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {

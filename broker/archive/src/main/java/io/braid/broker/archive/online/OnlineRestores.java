@@ -1,0 +1,92 @@
+package io.braid.broker.archive.online;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.operator.EndRestoreRequest;
+import io.braid.broker.operator.ListRestoresRequest;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.StartRestoreRequest;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.peer.RestoreWriteRequest;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.Shards;
+import io.braid.protocol.Api;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Wires up the restores of one broker. Thread-safe. */
+public final class OnlineRestores implements AutoCloseable {
+    private static final long POLL_MS = 200;
+    private static final int MAX_WAITING_REQUESTS = 4;
+
+    private final RestoreNode node;
+    private final RestoreWrites writes;
+    private final RestoreDriver driver;
+    private final ExecutorService requestThread = new ThreadPoolExecutor(
+            0,
+            1,
+            30,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
+            new DefaultThreadFactory("braid-restore-request", true));
+
+    public OnlineRestores(RestoreNode node, Shards shards, GroupCoordinator groups, PeerCalls peers) {
+        this.node = node;
+        this.writes = new RestoreWrites(node, new ShardCopies(shards), groups);
+        this.driver = new RestoreDriver(writes, peers);
+    }
+
+    public void addTo(HandlerTable.Builder table, Authorizer authorizer) {
+        RestoreRequests requests = new RestoreRequests(node, driver);
+        table.vendor(
+                api(OperatorApis.START_RESTORE),
+                new RestoreHandler<StartRestoreRequest>(
+                        authorizer, requestThread, (access, request) -> List.of(requests.start(access, request))));
+        table.vendor(
+                api(OperatorApis.END_RESTORE),
+                new RestoreHandler<EndRestoreRequest>(
+                        authorizer, requestThread, (access, request) -> List.of(requests.end(access, request))));
+        table.vendor(
+                api(OperatorApis.LIST_RESTORES),
+                new RestoreHandler<ListRestoresRequest>(
+                        authorizer,
+                        RespondingHandler.INLINE,
+                        (access, request) -> node.image().restores().all()));
+    }
+
+    public void addTo(PeerHandlers handlers) {
+        handlers.register(
+                context -> {
+                    var unused =
+                            writes.apply((RestoreWriteRequest) context.body()).thenAccept(context::reply);
+                },
+                ReplicationApis.RESTORE_WRITE);
+    }
+
+    /** Starts the periodic work. Call once the broker is serving. */
+    public void schedule(Scheduler scheduler) {
+        if (node.store().isPresent()) {
+            driver.cleanUp();
+            scheduler.every(POLL_MS, driver::poll);
+        }
+    }
+
+    private static Api api(short key) {
+        return OperatorApis.CATALOG.api(key).orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        requestThread.shutdown();
+        driver.close();
+    }
+}

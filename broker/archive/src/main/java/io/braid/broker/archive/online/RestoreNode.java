@@ -1,0 +1,105 @@
+package io.braid.broker.archive.online;
+
+import io.braid.broker.archive.backup.Backups;
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.Holds;
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.shard.LogDirectories;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.image.ClusterImage;
+import io.braid.image.Restore;
+import io.braid.log.store.ObjectStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The parts of a broker that restores use.
+ *
+ * @param reservedBytes the disk space that downloads must leave free
+ */
+public record RestoreNode(
+        NodeConfig config,
+        Optional<ObjectStore> store,
+        MetadataSource metadata,
+        TopicSettingsCache settings,
+        LogDirectories logs,
+        long reservedBytes,
+        Backups backups) {
+    static final String SCRATCH_DIRECTORY = "restore-scratch";
+
+    int id() {
+        return config.node().nodeId();
+    }
+
+    ClusterImage image() {
+        return metadata.image();
+    }
+
+    Path scratch() throws IOException {
+        return logs.paths().stream()
+                .filter(path -> !logs.failed(path))
+                .findFirst()
+                .orElseThrow(() -> new IOException("all log directories of broker " + id() + " have failed"))
+                .resolve(SCRATCH_DIRECTORY);
+    }
+
+    /** Keeps the point from expiring until {@link #release}. Blocks. */
+    void hold(Restore restore) throws IOException {
+        holds().hold(new PointId(image().clusterId(), restore.point()), holdName(restore), Hold.FOREVER);
+    }
+
+    void release(Restore restore) throws IOException {
+        holds().release(holdName(restore));
+    }
+
+    static String holdName(Restore restore) {
+        return "restore-" + restore.name();
+    }
+
+    private Holds holds() {
+        return new Holds(store.orElseThrow(), image().clusterId());
+    }
+
+    /** Applies a command, or throws an {@link ApiException}. Ignores items whose topics were deleted meanwhile. Blocks. */
+    void submit(Command command) throws IOException {
+        CommandResult result = await(metadata.submit(command));
+        for (CommandResult.Item item : CommandItems.of(result, 1)) {
+            if (!item.ok()
+                    && item.error() != Errors.UNKNOWN_TOPIC_ID
+                    && item.error() != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                throw CommandItems.errorOf(item).exception();
+            }
+        }
+    }
+
+    static <T> T await(CompletableFuture<T> future) throws IOException {
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            throw new IOException(reason(e.getCause()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the broker is stopping", e);
+        }
+    }
+
+    static String reason(Throwable failure) {
+        if (failure instanceof CompletionException || failure instanceof UncheckedIOException) {
+            return reason(failure.getCause());
+        }
+        boolean explained = failure instanceof IOException || failure instanceof ApiException;
+        return explained && failure.getMessage() != null ? failure.getMessage() : failure.toString();
+    }
+}

@@ -1,0 +1,100 @@
+package io.braid.broker.archive.online;
+
+import io.braid.controller.Command;
+import io.braid.image.Restore;
+import io.braid.image.RestoreProgress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Counts the work of an attempt, and stores the totals in the metadata. Owned by the driver's thread; blocks. */
+final class RestoreReport {
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final int MAX_EXAMPLES = 20;
+    private static final int MAX_MESSAGE_LENGTH = 600;
+
+    private final RestoreNode node;
+    private final OpenPoint point;
+    private final List<String> examples = new ArrayList<>();
+    private Restore restore;
+    private long storedNs = System.nanoTime();
+    private int topics;
+    private int skippedTopics;
+    private int shards;
+    private int shardsDone;
+    private long copiedBytes;
+    private long groupOffsets;
+    private long omissions;
+
+    RestoreReport(RestoreNode node, Restore restore, OpenPoint point) {
+        this.node = node;
+        this.restore = restore;
+        this.point = point;
+        onTopics(restore.progress().topics(), restore.progress().skippedTopics());
+    }
+
+    void onTopics(int wanted, int skipped) {
+        topics = wanted;
+        skippedTopics = skipped;
+    }
+
+    void onPassStarted(int shardCount) {
+        shards = shardCount;
+        shardsDone = 0;
+        groupOffsets = 0;
+        omissions = 0;
+        examples.clear();
+    }
+
+    void onShardDone() throws IOException {
+        shardsDone++;
+        storeIfDue();
+    }
+
+    void onCopied(long bytes) throws IOException {
+        copiedBytes += bytes;
+        storeIfDue();
+    }
+
+    void onOffsets(int count) throws IOException {
+        groupOffsets += count;
+        storeIfDue();
+    }
+
+    /** Records a topic, partition or group that stays incomplete. */
+    void omit(String description) {
+        if (omissions++ < MAX_EXAMPLES) {
+            examples.add(shorten(description));
+        }
+    }
+
+    static String shorten(String message) {
+        return message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+    }
+
+    private void storeIfDue() throws IOException {
+        if (System.nanoTime() - storedNs >= INTERVAL_NS) {
+            store(restore.phase());
+        }
+    }
+
+    /** Fails if the restore was canceled or has another driver. */
+    void store(Restore.Phase phase) throws IOException {
+        restore = restore.with(
+                phase,
+                new RestoreProgress(
+                        topics,
+                        skippedTopics,
+                        shardsDone,
+                        shards,
+                        copiedBytes,
+                        point.downloadedBytes(),
+                        groupOffsets,
+                        omissions,
+                        examples),
+                "");
+        node.submit(new Command.AlterRestore(restore, node.id()));
+        storedNs = System.nanoTime();
+    }
+}

@@ -1,0 +1,126 @@
+package io.braid.broker.archive.online;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Restore;
+import io.braid.image.RestoreSpec;
+import io.braid.image.TopicImage;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Maps the topics of a restore point, the <em>sources</em>, to those of the running cluster. Pure.
+ *
+ * @param saved the point's metadata
+ * @param live the cluster's metadata
+ */
+record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
+
+    /** The state of a source's target name. */
+    enum Target {
+        /** No topic has the name. */
+        FREE,
+        /** The restore writes to the topic. */
+        OWN,
+        /** The topic was never deleted, or an earlier restore has brought it back. */
+        PRESENT,
+        /** An unrelated topic has the name, for example one that a producer created after the deletion. */
+        CONFLICT
+    }
+
+    RestoreSpec spec() {
+        return restore.spec();
+    }
+
+    /** Returns the selected topics in name order. */
+    Stream<TopicImage> sources() {
+        return saved.topicsAfter(spec().scope(), "").stream()
+                .filter(source ->
+                        !source.internal() && partitions(source).findAny().isPresent());
+    }
+
+    /** Returns a source's selected partitions. A shard restore leaves deleted topics alone, and links refill their copies. */
+    private IntStream partitions(TopicImage source) {
+        IntStream all = IntStream.range(0, source.partitionCount());
+        return spec().shards().isEmpty() ? all : all.filter(partition -> isInShards(source, partition));
+    }
+
+    private boolean isInShards(TopicImage source, int partition) {
+        return live.topic(source.id())
+                .filter(now -> !now.isView() && !now.isMirrored() && spec().hasShard(now.shardOf(partition)))
+                .isPresent();
+    }
+
+    /** Returns whether the point was created while another restore was filling a source. */
+    boolean isIncomplete(TopicImage source) {
+        return !saved.restores().running().isEmpty()
+                && partitions(source).anyMatch(partition -> saved.restores().blocks(source, partition));
+    }
+
+    String targetName(TopicImage source) {
+        return spec().targetName(source.name());
+    }
+
+    Target targetOf(TopicImage source) {
+        TopicImage now = live.topic(targetName(source)).orElse(null);
+        if (now == null) {
+            return Target.FREE;
+        }
+        if (now.id().equals(targetId(source))) {
+            return Target.OWN;
+        }
+        boolean present = spec().renames()
+                ? finished()
+                        .anyMatch(earlier -> earlier.spec().shards().equals(spec().shards())
+                                && earlier.idFor(source).equals(now.id()))
+                : !isDeleted(source);
+        return present ? Target.PRESENT : Target.CONFLICT;
+    }
+
+    /** Returns whether a source was deleted, and no restore has brought a topic of that name back. */
+    boolean isDeleted(TopicImage source) {
+        return live.topic(source.name())
+                .filter(now -> now.id().equals(source.id())
+                        || finished().anyMatch(earlier -> !earlier.spec().renames() && earlier.created(now)))
+                .isEmpty();
+    }
+
+    private Stream<Restore> finished() {
+        return live.restores().all().stream().filter(earlier -> earlier.phase() == Restore.Phase.DONE);
+    }
+
+    private Uuid targetId(TopicImage source) {
+        return spec().inPlace() ? source.id() : restore.idFor(source);
+    }
+
+    boolean skips(TopicImage source) {
+        Target target = targetOf(source);
+        return target == Target.PRESENT
+                || (target == Target.CONFLICT && spec().onConflict() == RestoreSpec.OnConflict.SKIP);
+    }
+
+    boolean creates(TopicImage source) {
+        Target target = targetOf(source);
+        return target == Target.FREE
+                || (target == Target.CONFLICT && spec().onConflict() == RestoreSpec.OnConflict.REPLACE);
+    }
+
+    /** Returns the topic that receives a partition of any topic in the point, if the partition is restored. */
+    Optional<TopicImage> receiver(TopicImage source, int partition) {
+        return live.topic(targetId(source))
+                .filter(target -> restore.covers(target, partition)
+                        && (spec().shards().isEmpty() || isInShards(source, partition)));
+    }
+
+    /** Returns the point's shards that hold the records. */
+    SortedSet<Integer> sourceShards() {
+        SortedSet<Integer> shards = new TreeSet<>();
+        sources()
+                .filter(source -> !source.isView() && targetOf(source) == Target.OWN)
+                .forEach(source -> partitions(source).forEach(partition -> shards.add(source.shardOf(partition))));
+        return shards;
+    }
+}

@@ -1,0 +1,2 @@
+/** Restores of topics and shards into a running cluster. Start reading at {@code RestoreAttempt}. */
+package io.braid.broker.archive.online;

@@ -1,0 +1,67 @@
+package io.braid.cli.restore;
+
+import io.braid.broker.operator.EndRestoreRequest;
+import io.braid.cli.console.CliException;
+import io.braid.cli.console.Console;
+import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Fields;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.image.Restore;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "restores",
+        description = "List or cancel restores of topics and shards, or resume retention after one.",
+        sortOptions = false)
+public final class TopicsRestoresCommand extends RestoreWatch {
+    @Option(
+            names = "--cancel",
+            paramLabel = "ID",
+            description = "Stop a restore, and delete the topics that it has created.")
+    private String cancel;
+
+    @Option(
+            names = "--resume-retention",
+            paramLabel = "ID",
+            description = "Resume retention and compaction in a restore's topics, which deletes their expired records.")
+    private String resume;
+
+    public TopicsRestoresCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    protected void check() {
+        if (cancel != null && resume != null) {
+            throw CliException.usage("specify either --cancel or --resume-retention");
+        }
+    }
+
+    @Override
+    protected int run(OperatorClient client) throws IOException, InterruptedException {
+        if (cancel != null) {
+            return await(client, request(client, new EndRestoreRequest(cancel, true)))
+                            .error()
+                            .isEmpty()
+                    ? ExitCode.DONE
+                    : ExitCode.FAILED;
+        }
+        if (resume != null) {
+            print(Fields.of(
+                    "restore",
+                    request(client, new EndRestoreRequest(resume, false)).name(),
+                    "retention",
+                    "resumed"));
+            return ExitCode.DONE;
+        }
+        List<Restore> restores = list(client);
+        restores.forEach(restore -> show(restore, state(restore)));
+        if (restores.isEmpty() && !json()) {
+            text("no restores");
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,337 @@
+package io.braid.cli.backup;
+
+import static io.braid.cli.backup.BackupSupport.WAIT;
+import static io.braid.cli.backup.BackupSupport.braid;
+import static io.braid.cli.backup.BackupSupport.read;
+import static io.braid.cli.backup.BackupSupport.record;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.broker.node.TestMoves;
+import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
+import io.braid.image.ClusterImage;
+import io.braid.image.Restore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores topics into a running node. */
+@Timeout(180)
+class TopicRestoreTest {
+    @TempDir
+    static Path dir;
+
+    private static Path store;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        store = Files.createDirectory(dir.resolve("store"));
+        node = TestNode.start(
+                dir.resolve("data"),
+                BackupSupport.settings(
+                        store,
+                        "log.retention.check.interval.ms",
+                        "100",
+                        "log.cleaner.backoff.ms",
+                        "100",
+                        "group.initial.rebalance.delay.ms",
+                        "0"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void deletedTopicReturnsWithItsOffsetsSettingsAndGroups() throws Exception {
+        braid(node, "topics create orders --partitions 3 --config max.message.bytes=5000");
+        write("orders", 0, "a", "b", "c");
+        write("orders", 1, "trimmed");
+        new TestMoves(node).move("orders", 0);
+        braid(node, "topics trim orders:0,1 --before 1");
+        braid(node, "storage upload");
+        write("orders", 0, "d");
+        commit("billing", "orders", 2);
+        String point = BackupSupport.create(node);
+        braid(node, "topics delete orders");
+        BackupSupport.create(node);
+
+        assertThat(braid(node, "topics restore orders --dry-run")).contains("state=planned");
+        assertThat(image().topic("orders")).isEmpty();
+        String result = braid(node, "topics restore orders --groups");
+
+        assertThat(result).contains("state=done", point, "offsets=1");
+        assertThat(read(node, "orders", 0)).isEqualTo(Map.of(1L, "b", 2L, "c", 3L, "d"));
+        assertThat(committed("billing", "orders")).isEqualTo(new OffsetAndMetadata(2, "note"));
+        assertThat(configs("orders")).containsEntry("max.message.bytes", "5000");
+        write("orders", 1, "new");
+        assertThat(braid(node, "topics restore orders --groups")).isEqualTo(result);
+        assertThat(read(node, "orders", 1)).isEqualTo(Map.of(1L, "new"));
+        assertThat(braid(node, "backup list")).doesNotContain("restore-");
+        assertThat(dir.resolve("data/restore-scratch")).isEmptyDirectory();
+    }
+
+    @Test
+    void topicThatAProducerCreatedAgainIsReplacedOnlyOnRequest() throws Exception {
+        try (var producer = node.producer()) {
+            producer.send(record("auto", 0, "old")).get();
+            BackupSupport.create(node);
+            braid(node, "topics delete auto");
+            producer.send(record("auto", 0, "interim")).get();
+            BackupSupport.create(node);
+
+            assertThat(failure("topics restore auto")).contains("--to", "--replace");
+            braid(node, "topics restore auto --to auto-old");
+            assertThat(read(node, "auto-old", 0).values()).containsExactly("old");
+            assertThat(read(node, "auto", 0).values()).containsExactly("interim");
+
+            braid(node, "topics restore auto --replace");
+            producer.send(record("auto", 0, "new")).get();
+            braid(node, "topics restore auto --replace");
+            assertThat(read(node, "auto", 0)).isEqualTo(Map.of(0L, "old", 1L, "new"));
+        }
+    }
+
+    @Test
+    void prefixRestoreKeepsExistingTopicsAndCarriesRulesAndViews() throws Exception {
+        braid(node, "rules set p. max.message.bytes=7000");
+        braid(node, "topics create p.view --config view.of=p.t");
+        for (String topic : List.of("p.t1", "p.t2", "p.t3")) {
+            write(topic, 0, topic);
+        }
+        BackupSupport.create(node);
+        braid(node, "topics delete p.t1 p.t2");
+        write("p.t2", 0, "other");
+
+        assertThat(braid(node, "topics restore --prefix p. --skip-existing")).contains("topics=1 skipped=3");
+        assertThat(braid(node, "topics restore --prefix p. --to q.")).contains("topics=4 skipped=0");
+
+        assertThat(read(node, "p.t1", 0).values()).containsExactly("p.t1");
+        assertThat(read(node, "p.t2", 0).values()).containsExactly("other");
+        assertThat(read(node, "q.t2", 0).values()).containsExactly("p.t2");
+        assertThat(configs("p.t1")).doesNotContainKey("max.message.bytes");
+        assertThat(configs("q.t1")).containsEntry("max.message.bytes", "7000");
+        assertThat(configs("q.view")).containsEntry("view.of", "q.t");
+
+        braid(node, "topics delete p.t3");
+        assertThat(braid(node, "topics restore --prefix p. --skip-existing")).contains("topics=1 skipped=3");
+        assertThat(read(node, "p.t3", 0).values()).containsExactly("p.t3");
+    }
+
+    @Test
+    void abortedAndOpenTransactionsStayInvisible() throws Exception {
+        braid(node, "topics create tx --partitions 1");
+        try (var producer = node.producer("transactional.id", "tx");
+                var consumer = node.consumer("group.id", "tx")) {
+            producer.initTransactions();
+            for (String outcome : List.of("committed", "aborted", "open")) {
+                producer.beginTransaction();
+                long offset = producer.send(record("tx", 0, outcome)).get().offset();
+                producer.sendOffsetsToTransaction(
+                        Map.of(new TopicPartition("tx", 0), new OffsetAndMetadata(offset + 1)),
+                        consumer.groupMetadata());
+                switch (outcome) {
+                    case "committed" -> producer.commitTransaction();
+                    case "aborted" -> producer.abortTransaction();
+                    default -> BackupSupport.create(node);
+                }
+            }
+            braid(node, "topics restore tx --to tx-copy --groups");
+            producer.send(record("tx-copy", 0, "later")).get();
+            producer.commitTransaction();
+        }
+        assertThat(read(node, "tx-copy", 0)).isEqualTo(Map.of(0L, "committed", 6L, "later"));
+        assertThat(committed("tx", "tx-copy").offset()).isEqualTo(1);
+    }
+
+    @Test
+    void compactedTopicKeepsItsGaps() throws Exception {
+        braid(
+                node,
+                "topics create table --partitions 1 --config cleanup.policy=compact --config max.compaction.lag.ms=100");
+        try (var producer = node.producer()) {
+            for (String key : List.of("a", "b", "b", "b", "c")) {
+                producer.send(new ProducerRecord<>("table", key.getBytes(UTF_8), key.getBytes(UTF_8)))
+                        .get();
+            }
+        }
+        Map<Long, String> compacted = Map.of(0L, "a", 3L, "b", 4L, "c");
+        WAIT.until(() -> read(node, "table", 0).equals(compacted));
+        BackupSupport.create(node);
+        braid(node, "topics delete table");
+
+        braid(node, "topics restore table");
+
+        assertThat(read(node, "table", 0)).isEqualTo(compacted);
+        assertThat(configs("table")).containsEntry("cleanup.policy", "compact");
+    }
+
+    @Test
+    void wideTopicIsCopiedInPages() throws Exception {
+        int partitions = 3_500;
+        braid(node, "topics create wide --partitions " + partitions);
+        try (var producer = node.producer()) {
+            for (int partition = 0; partition < partitions; partition++) {
+                var unused = producer.send(record("wide", partition, partition));
+            }
+        }
+        BackupSupport.create(node);
+        braid(node, "topics delete wide");
+
+        braid(node, "topics restore wide");
+
+        try (var consumer = node.consumer()) {
+            var all = IntStream.range(0, partitions)
+                    .mapToObj(i -> new TopicPartition("wide", i))
+                    .toList();
+            assertThat(consumer.endOffsets(all).values()).hasSize(partitions).containsOnly(1L);
+        }
+        assertThat(read(node, "wide", 3_499).values()).containsExactly("3499");
+    }
+
+    @Test
+    void expiredRecordsStayUntilRetentionIsResumed() throws Exception {
+        braid(node, "topics create old --partitions 1 --config retention.ms=1 --config retention.paused=true");
+        write("old", 0, "expired");
+        BackupSupport.create(node);
+        String kept = idOf(braid(node, "topics restore old --to old-kept"));
+        String resumed = idOf(braid(node, "topics restore old --to old-resumed"));
+
+        braid(node, "topics restores --resume-retention " + resumed);
+
+        WAIT.until(() -> read(node, "old-resumed", 0).isEmpty());
+        assertThat(read(node, "old-kept", 0).values()).containsExactly("expired");
+        assertThat(failure("topics restores --cancel " + kept)).contains("has finished");
+    }
+
+    @Test
+    void clientsWaitForAStuckRestoreWhichHoldsItsPoint() throws Exception {
+        write("slow", 0, "read", "unread");
+        commit("waiting", "slow", 1);
+        String point = BackupSupport.create(node);
+        braid(node, "topics delete slow");
+        Map<Path, byte[]> packs = new HashMap<>();
+        for (Path pack : BackupSupport.objects(store, point + "/shard-")) {
+            packs.put(pack, Files.readAllBytes(pack));
+            Files.delete(pack);
+        }
+        assertThat(failure("topics restore slow --to canceled")).contains("does not exist", "--cancel");
+        braid(
+                node,
+                "topics restores --cancel "
+                        + image().restores().running().get(0).name());
+        assertThat(image().topic("canceled")).isEmpty();
+        failure("topics restore slow --groups");
+
+        assertThat(braid(node, "backup list")).containsOnlyOnce("restore-");
+        assertThat(CommandLineRun.of("health", "--bootstrap", node.bootstrap()).out())
+                .contains("the topic slow");
+        assertThat(failure("topics restore slow --replace")).contains("is running");
+        assertThat(failure("topics restore slow --to half --point " + BackupSupport.create(node)))
+                .contains("during a restore");
+        try (var producer = node.producer();
+                var consumer = node.consumer("group.id", "waiting");
+                var reader = node.consumer("auto.offset.reset", "none", "fetch.max.wait.ms", "50")) {
+            reader.assign(List.of(new TopicPartition("slow", 0)));
+            reader.seek(new TopicPartition("slow", 0), 2);
+            var sent = producer.send(record("slow", 0, "new"));
+            consumer.subscribe(List.of("slow"));
+            WAIT.until(() -> consumer.poll(Duration.ofMillis(20)).isEmpty()
+                    && !consumer.assignment().isEmpty());
+            assertThatThrownBy(() -> consumer.endOffsets(consumer.assignment(), Duration.ofMillis(200)))
+                    .isInstanceOf(TimeoutException.class);
+            assertThat(reader.poll(Duration.ofMillis(300))).isEmpty();
+            for (var pack : packs.entrySet()) {
+                Files.write(pack.getKey(), pack.getValue());
+            }
+            braid(node, "topics restore slow --groups");
+
+            assertThat(sent.get().offset()).isEqualTo(2);
+            List<Long> offsets = new ArrayList<>();
+            WAIT.until(() -> {
+                consumer.poll(Duration.ofMillis(20)).forEach(one -> offsets.add(one.offset()));
+                return offsets.contains(2L);
+            });
+            assertThat(offsets).containsExactly(1L, 2L);
+            WAIT.until(() -> reader.poll(Duration.ofMillis(20)).count() == 1);
+            assertThat(configs("slow")).containsEntry("retention.paused", "true");
+        }
+    }
+
+    @Test
+    void impossibleRequestsChangeNothing() throws Exception {
+        write("intact", 0, "a");
+        BackupSupport.create(node);
+        List<Restore> before = image().restores().all();
+
+        assertThat(failure("topics restore absent")).contains("no restore point has");
+        assertThat(failure("topics restore intact --replace")).contains("nothing to restore");
+        assertThat(failure("topics restore intact --to ..")).contains("cannot be created");
+        assertThat(failure("topics restore intact --to __consumer_offsets --replace"))
+                .contains("internal topic");
+        assertThat(failure("topics restore --prefix in*")).contains("without wildcards");
+        assertThat(failure("topics restore intact --point none")).contains("has no restore point none");
+        assertThat(failure("topics restore")).contains("either a topic or --prefix");
+        assertThat(failure("shards restore 999")).contains("does not exist");
+        assertThat(failure("shards restore 0")).contains("have lost");
+        assertThat(failure("topics restores --cancel 1")).contains("no restore has this id");
+
+        assertThat(image().restores().all()).isEqualTo(before);
+    }
+
+    private static String idOf(String result) {
+        return result.split("[= ]", -1)[1];
+    }
+
+    private static String failure(String words) {
+        return BackupSupport.failure(words + " --bootstrap " + node.bootstrap());
+    }
+
+    private static ClusterImage image() {
+        return new TestMoves(node).image();
+    }
+
+    private static Map<String, String> configs(String topic) {
+        return image().topic(topic).orElseThrow().configs();
+    }
+
+    private static void write(String topic, int partition, String... values) {
+        try (var producer = node.producer("linger.ms", "1000")) {
+            for (String value : values) {
+                var unused = producer.send(record(topic, partition, value));
+            }
+        }
+    }
+
+    private static void commit(String group, String topic, long offset) {
+        try (var consumer = node.consumer("group.id", group)) {
+            consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offset, "note")));
+        }
+    }
+
+    private static OffsetAndMetadata committed(String group, String topic) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (var consumer = node.consumer("group.id", group)) {
+            return consumer.committed(Set.of(partition)).get(partition);
+        }
+    }
+}

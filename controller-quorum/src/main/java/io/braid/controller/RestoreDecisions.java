@@ -1,0 +1,85 @@
+package io.braid.controller;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Restore;
+import io.braid.image.Restores;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides the changes of restores into the running cluster. */
+public final class RestoreDecisions {
+    private RestoreDecisions() {}
+
+    static Decision alter(Command.AlterRestore command, ClusterImage image) {
+        Restore next = command.restore();
+        Optional<Restore> stored = image.restores().get(next.id());
+        if (stored.isEmpty() && command.previousDriver() == Command.AlterRestore.NEW) {
+            return start(next, image);
+        }
+        boolean current = stored.filter(old -> old.isRunning()
+                        && old.driver() == command.previousDriver()
+                        && old.phase().compareTo(next.phase()) <= 0)
+                .isPresent();
+        return current ? store(next) : stale();
+    }
+
+    private static Decision start(Restore restore, ClusterImage image) {
+        for (Restore other : image.restores().running()) {
+            if (other.spec().overlaps(restore.spec())) {
+                return failed(
+                        Errors.POLICY_VIOLATION,
+                        "the restore of " + other.spec().describe()
+                                + " is running; wait for it, or run braid topics restores --cancel " + other.name());
+            }
+        }
+        return image.restores().running().size() < Restores.MAX_RUNNING
+                ? store(restore)
+                : failed(
+                        Errors.POLICY_VIOLATION,
+                        Restores.MAX_RUNNING + " restores are running; wait for one, or restore a prefix");
+    }
+
+    static Decision create(Command.CreateRestoredTopics command, ClusterImage image) {
+        boolean current = image.restores()
+                .get(command.restoreId())
+                .filter(restore -> restore.phase() == Restore.Phase.CREATING)
+                .isPresent();
+        return current ? replace(command, image) : stale();
+    }
+
+    /** Returns the result that the command would have if its restore were running. */
+    public static CommandResult preview(Command.CreateRestoredTopics command, ClusterImage image) {
+        return replace(command, image).result();
+    }
+
+    private static Decision replace(Command.CreateRestoredTopics command, ClusterImage image) {
+        var deletion = new Command.DeleteTopics(
+                command.replaced().stream().map(Command.TopicRef::of).toList());
+        List<MetadataRecord> records =
+                new ArrayList<>(TopicDecisions.delete(deletion, image).records());
+        Decision creation = new TopicCreation(command.create(), image.apply(image.version(), records)).decide();
+        for (CommandResult.Item item : creation.result().items()) {
+            if (!item.ok()) {
+                return failed(item.error(), "the topic " + item.name() + " cannot be created: " + item.message());
+            }
+        }
+        records.addAll(creation.records());
+        return new Decision(records, CommandResult.done(0));
+    }
+
+    private static Decision store(Restore restore) {
+        return new Decision(List.of(new MetadataRecord.RestoreChanged(restore)), CommandResult.done(0));
+    }
+
+    private static Decision stale() {
+        return failed(
+                Errors.INVALID_UPDATE_VERSION, "the restore has ended or changed meanwhile; see braid topics restores");
+    }
+
+    private static Decision failed(Errors error, String message) {
+        return Decision.unchanged(CommandResult.failed(error, message));
+    }
+}

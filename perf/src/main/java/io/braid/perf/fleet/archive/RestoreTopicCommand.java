@@ -1,0 +1,73 @@
+package io.braid.perf.fleet.archive;
+
+import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.NodeMetrics;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code braid perf archive restore}. */
+@Command(
+        name = "restore",
+        description = "Compare the download for restoring one deleted topic with the size of the archive.")
+final class RestoreTopicCommand extends ArchiveBenchmark {
+    private static final int RECORD_BYTES = 1000;
+
+    @Option(names = "--topics", defaultValue = "100000", description = "Number of topics (default: ${DEFAULT-VALUE}).")
+    private int topics;
+
+    @Option(
+            names = "--records",
+            defaultValue = "10",
+            description = "Records of 1,000 bytes per topic (default: ${DEFAULT-VALUE}).")
+    private int records;
+
+    @Override
+    void measure(ResultLine line) throws Exception {
+        requirePositive("--topics", topics);
+        requirePositive("--records", records);
+        double bytes = (double) topics * records * RECORD_BYTES;
+        requireSpace(3 * bytes);
+        onNodes(1, nodes -> {
+            nodes.start(1, true, Map.of());
+            Fleet fleet = nodes.fleet(new LoadTopics("device", topics, 1, 1), RECORD_BYTES, Map.of());
+            for (int round = 0; round < records; round++) {
+                fleet.fill(bytes / records);
+                nodes.braid("storage", "upload"); // puts each of a topic's records into another object
+            }
+            nodes.awaitUploads();
+            nodes.braid("backup", "create");
+            restore(nodes, fleet, line);
+        });
+    }
+
+    private void restore(ArchiveNodes nodes, Fleet fleet, ResultLine line) throws Exception {
+        String topic = fleet.topics().topic(topics / 2);
+        List<String> original = nodes.braid("consume", topic, "--from-beginning", "--exit-at-end", "--json")
+                .lines()
+                .toList();
+        nodes.braid("topics", "delete", topic);
+        NodeMetrics before = nodes.metrics();
+        String result = nodes.braid("topics", "restore", topic).strip();
+        Thread.sleep(NodeMetrics.MAX_AGE_MS);
+        NodeMetrics after = nodes.metrics();
+        List<String> restored = nodes.braid("consume", topic, "--from-beginning", "--exit-at-end", "--json")
+                .lines()
+                .toList();
+        if (restored.size() != records || !restored.equals(original)) {
+            throw new IOException("the restored topic " + topic + " differs from the original");
+        }
+        long downloaded = Long.parseLong(result.replaceAll(".* downloaded=(\\d+).*", "$1"));
+        line.put("topics", topics)
+                .put("records", fleet.records())
+                .put("storedBytes", before.storedBytes())
+                .put("downloadedBytes", downloaded)
+                .put("nodeDownloadedBytes", after.downloadedBytes() - before.downloadedBytes())
+                .put("nodeGets", after.gets() - before.gets())
+                .put("downloadedPercent", 100.0 * downloaded / before.storedBytes());
+    }
+}
