@@ -94,6 +94,10 @@ final class CopyCommand implements Callable<Integer> {
                     .map(PointId::name)
                     .sorted()
                     .forEach(name -> console.line("expired point=" + name));
+            // These may have been released at the source long ago.
+            PointIndex.list(target, selected.clusterId())
+                    .holds()
+                    .forEach(hold -> console.line("held point=" + hold.point().name() + " hold=" + hold.name()));
         }
     }
 

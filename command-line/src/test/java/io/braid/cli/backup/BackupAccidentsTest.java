@@ -172,7 +172,7 @@ class BackupAccidentsTest {
         assertThat(failure("backup copy --from file://" + second + " --to file://" + store))
                 .contains("did not write");
         assertThat(braid(copy)).contains(first + " newBytes=0");
-        assertThat(braid(expire)).doesNotContain("expired");
+        assertThat(braid(expire)).contains(first + " hold=audit").doesNotContain("expired");
 
         braid("backup release audit --from file://" + second);
         assertThat(braid(expire)).contains("expired point=" + first);
