@@ -428,7 +428,9 @@ class MirrorClusterTest {
     void passwordAppearsInNoResponseOrLog() throws Exception {
         List<String> responses = new ArrayList<>(List.of(clusters.status().toString()));
         for (String path : List.of("/v1/mirrors", "/v1/mirrors/" + LINK, "/v1/topics/m.wide", "/metrics")) {
-            TestHttpClient.Reply reply = http().get(path, AS_ADMIN);
+            // Leadership may still be returning to the nodes that an earlier test has restarted.
+            TestHttpClient.Reply reply = Waits.await(path + " is available")
+                    .until(() -> http().get(path, AS_ADMIN), next -> next.status() != 503);
             assertThat(reply.status()).as(path).isEqualTo(200);
             responses.add(reply.text());
         }
