@@ -84,6 +84,11 @@ public final class BraidCatalog implements SourceCatalog {
     }
 
     @Override
+    public Map<String, Integer> replicationFactors(List<String> topics) {
+        return kafka.replicationFactors(topics);
+    }
+
+    @Override
     public Map<String, Uuid> topicIds(List<String> topics) {
         return kafka.topicIds(topics);
     }

@@ -74,6 +74,7 @@ public final class TopicDiscovery {
     /** Returns the commands for a page of topics; none if their copies are up to date. */
     public List<Step> plan(ClusterImage image, MirrorLink link, List<SourceTopic> topics, Consumer<SyncNote> notes) {
         Page page = new Page(image, link, notes);
+        topics.forEach(topic -> topic.viewOf().ifPresent(page.viewedPrefixes::add));
         Set<String> seen = new HashSet<>();
         for (SourceTopic topic : topics) {
             if (link.selects(topic.name()) && seen.add(topic.name())) {
@@ -99,6 +100,9 @@ public final class TopicDiscovery {
         private final List<Command.NewPartitions> grown = new ArrayList<>();
         private final List<ConfigChange> altered = new ArrayList<>();
         private final List<PartitionFault> faults = new ArrayList<>();
+
+        /** The prefixes of the source's views in this page, because only a current feed reports {@link SourceTopic#viewable}. */
+        private final List<String> viewedPrefixes = new ArrayList<>();
 
         Page(ClusterImage image, MirrorLink link, Consumer<SyncNote> notes) {
             this.image = image;
@@ -193,7 +197,9 @@ public final class TopicDiscovery {
 
         /** A rule can compact a topic under a view, and views cannot cover the pool of the topics created as compacted. */
         private boolean needsViewablePool(SourceTopic source) {
-            return source.viewable() || image.views().stream().anyMatch(view -> view.covers(source.name()));
+            return source.viewable()
+                    || viewedPrefixes.stream().anyMatch(source.name()::startsWith)
+                    || image.views().stream().anyMatch(view -> view.covers(source.name()));
         }
 
         /**

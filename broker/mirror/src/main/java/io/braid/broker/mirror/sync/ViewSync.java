@@ -32,8 +32,13 @@ final class ViewSync {
                 && topic.id().toString().equals(claims.get(image, topic.name()).get(ID));
     }
 
-    /** Deletes the copies whose source views no longer exist, or were replaced. */
-    void deleteOutdated(List<SourceTopic> topics) {
+    /**
+     * Deletes the copies whose source views no longer exist, or were replaced.
+     *
+     * @param mayBeHidden whether a missing view may only be hidden by a revoked permission, so that its copy and its groups'
+     *     offsets must stay
+     */
+    void deleteOutdated(List<SourceTopic> topics, boolean mayBeHidden, SyncNotes notes) {
         ClusterImage image = local.image();
         MirrorLink link = local.in(image);
         List<Command.TopicRef> deleted = new ArrayList<>();
@@ -43,8 +48,17 @@ final class ViewSync {
                     .filter(view -> isCopy(image, view) && link.selects(view.name()))
                     .filter(view -> !source.exists() || !claimOf(view, source).equals(claims.get(image, view.name())))
                     .ifPresent(view -> {
-                        deleted.add(Command.TopicRef.of(view.id()));
-                        released.add(claims.set(view.name(), Map.of()));
+                        if (mayBeHidden && !source.exists()) {
+                            notes.add(
+                                    SyncNote.Kind.TOPIC,
+                                    view.name(),
+                                    "was deleted at the source, or the link may no longer describe it; delete the"
+                                            + " local view, or restore the permission",
+                                    "");
+                        } else {
+                            deleted.add(Command.TopicRef.of(view.id()));
+                            released.add(claims.set(view.name(), Map.of()));
+                        }
                     });
         }
         if (!deleted.isEmpty()

@@ -153,10 +153,55 @@ class TopicSyncTest {
                 false));
         cluster.topics.remove("a.view");
         cluster.put("a.table", 1, Map.of("cleanup.policy", "compact"), Map.of());
+        cluster.byChange = true;
+        cluster.topicSync.reset();
         cluster.syncTopics();
 
         assertThat(cluster.syncTopics()).isEmpty();
         assertThat(cluster.image().topicNames("", "")).containsExactly("a.mine", "a.table");
+    }
+
+    @Test
+    void viewStaysIfAPermissionMayHideItsSource() {
+        cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
+        cluster.syncTopics();
+        TopicImage view = cluster.topic("a.view");
+        SourceTopic hidden = cluster.topics.remove("a.view");
+
+        assertThat(cluster.syncTopics()).singleElement().asString().contains("may no longer describe it");
+
+        cluster.topics.put("a.view", hidden);
+        cluster.syncTopics();
+        assertThat(cluster.topic("a.view")).isEqualTo(view);
+    }
+
+    @Test
+    void deletingACompactedCopyLetsTheSourcesViewCoverItsNextCopy() {
+        cluster.byChange = true;
+        cluster.put("a.table", 1, Map.of(), Map.of("cleanup.policy", "compact"));
+        cluster.syncTopics();
+        cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
+        cluster.topicSync.reset();
+        cluster.syncTopics();
+        assertThat(cluster.image().topic("a.view")).isEmpty();
+
+        cluster.deleteLocal("a.table");
+        cluster.syncTopics();
+
+        assertThat(cluster.image().topicNames("", "")).containsExactly("a.table", "a.view");
+    }
+
+    @Test
+    void copyKeepsAReplicationFactorThatTheFeedOmits() {
+        for (int id = 2; id <= 4; id++) {
+            cluster.controller.addBroker(id, "PLAINTEXT", "broker-" + id, 9092);
+        }
+        cluster.put("a.t", 1);
+        cluster.factors.put("a.t", 4);
+
+        cluster.syncTopics();
+
+        assertThat(cluster.image().replicationFactor(cluster.topic("a.t"), 0)).isEqualTo(4);
     }
 
     @Test
