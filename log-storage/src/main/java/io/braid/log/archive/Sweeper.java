@@ -133,9 +133,17 @@ public final class Sweeper {
         Set<ObjectName> pins = new HashSet<>(listing.pinnedCatalogs);
         pinned.keySet().retainAll(pins);
         pins.remove(catalog.name());
+        // A restore can use the segments of a lost catalog, and any object up to its epoch may be one of them.
+        int lostEpoch = pins.stream()
+                .filter(pin -> !listing.catalogs.contains(pin) && !listing.offers.containsValue(pin))
+                .mapToInt(ObjectName::epoch)
+                .max()
+                .orElse(-1);
+        pins.retainAll(listing.catalogs);
         List<String> garbage = new ArrayList<>();
         for (String key : condemned) {
             if (stored.containsKey(key)
+                    && stored.get(key).epoch() > lostEpoch
                     && !needed.contains(stored.get(key))
                     && !isPinned(store, stored.get(key), pins)) {
                 garbage.add(key);
@@ -175,17 +183,10 @@ public final class Sweeper {
     }
 
     private long[] idsOf(ObjectStore store, ObjectName catalog) throws StoreException {
-        try {
-            return Catalog.load(store, keys, catalog).names().stream()
-                    .mapToLong(ObjectName::id)
-                    .sorted()
-                    .toArray();
-        } catch (StoreException e) {
-            if (e.kind() == StoreException.Kind.MISSING) {
-                return new long[0]; // the pin came too late, so its backup has failed
-            }
-            throw e;
-        }
+        return Catalog.load(store, keys, catalog).names().stream()
+                .mapToLong(ObjectName::id)
+                .sorted()
+                .toArray();
     }
 
     /** Returns the segments that the last sweep left in the store. Any thread. */

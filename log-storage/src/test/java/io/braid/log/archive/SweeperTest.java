@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SweeperTest {
     private static final ShardKeys KEYS = new ShardKeys("cluster", 1);
@@ -135,14 +136,36 @@ class SweeperTest {
     }
 
     @Test
-    void idleLeaderFindsLateUploadsDespiteThePinOfADeletedCatalog() throws StoreException {
+    void idleLeaderFindsLateUploadsDespiteTheOfferOfADeletedCatalog() throws StoreException {
         runAfter(0);
         put(catalog(3));
-        String pin = put(KEYS.pin("failed", old.name()));
+        String pin = put(KEYS.offer(current.entries().get(0).name(), old.name()));
         nowMs += GRACE_MS;
         assertThat(next(true, true)).isEqualTo(Step.WAIT);
         runAfter(6 * 3600_000L);
         runAfter(GRACE_MS);
         assertThat(store.keys()).containsExactly(pin);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostCatalogKeepsItsSegmentsUntilItReturnsOrItsPinIsDeleted(boolean returns) throws StoreException {
+        List<String> pinned = put(old);
+        List<String> garbage = put(catalog(3));
+        String pin = put(KEYS.pin("point", old.name()));
+        store.delete(List.of(KEYS.catalog(old.name())));
+        runAfter(0);
+        runAfter(GRACE_MS);
+        assertThat(store.keys()).contains(pinned.get(1));
+
+        if (returns) {
+            old.save(store, KEYS);
+        } else {
+            store.delete(List.of(pin));
+        }
+        runAfter(GRACE_MS);
+
+        assertThat(store.keys()).doesNotContainAnyElementsOf(garbage);
+        assertThat(store.keys().contains(pinned.get(1))).isEqualTo(returns);
     }
 }

@@ -430,8 +430,8 @@ public final class HealthChecks {
                 report(
                         Alert.BACKUP_FAILS,
                         broker,
-                        "the last restore point has failed or is damaged",
-                        "find the cause with braid backup create");
+                        "the last restore point has failed or is damaged, or a held point is damaged",
+                        "find the cause with braid storage status");
             }
             if (meters.sum(Metric.BACKUP_LOSS_HOLDS) > 0) {
                 report(

@@ -2,6 +2,7 @@ package io.braid.broker.archive.backup;
 
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
+import java.util.Optional;
 
 /** Decides when the next periodic point and the next expiry are due, and records their outcomes. Thread-safe. */
 final class BackupSchedule {
@@ -12,6 +13,7 @@ final class BackupSchedule {
     private static final long MIN_WAIT_MS = 3000;
 
     private final long intervalMs;
+    private final long retentionMs;
     private final long expiryIntervalMs;
     private long createNotBeforeMs;
     private long nextExpiryMs;
@@ -28,6 +30,7 @@ final class BackupSchedule {
     /** Creates a schedule, which has no periodic points if the interval is negative. */
     BackupSchedule(long intervalMs, long retentionMs, long nowMs) {
         this.intervalMs = intervalMs;
+        this.retentionMs = retentionMs;
         this.expiryIntervalMs = Math.min(MAX_WAIT_MS, retentionMs / 10);
         this.createNotBeforeMs = nowMs + Math.min(MAX_WAIT_MS, intervalMs);
     }
@@ -71,7 +74,9 @@ final class BackupSchedule {
                 .filter(ms -> ms <= nowMs)
                 .max()
                 .orElse(-1);
-        newestMs = Math.max(Math.min(newestMs, nowMs), listedMs);
+        boolean lost =
+                nowMs - newestMs <= retentionMs && listed.points().stream().noneMatch(id -> id.timeMs() >= newestMs);
+        newestMs = lost ? listedMs : Math.max(Math.min(newestMs, nowMs), listedMs);
         if (newestMs > failedMs) {
             createFailure = "";
         }
@@ -97,6 +102,7 @@ final class BackupSchedule {
                         .filter(id -> index.has(id.damagedKey()))
                         .map(id -> "the newest restore point is damaged; run braid backup verify")
                         .findFirst()
+                        .or(this::damagedHold)
                         .orElse("");
         return new BackupStatus(
                 scheduling,
@@ -106,5 +112,12 @@ final class BackupSchedule {
                 index.points().size(),
                 !failure.isEmpty(),
                 index.holds());
+    }
+
+    private Optional<String> damagedHold() {
+        return index.holds().stream()
+                .filter(hold -> index.has(hold.point().damagedKey()))
+                .map(hold -> "a held restore point is damaged; run braid backup verify " + hold.name())
+                .findFirst();
     }
 }

@@ -29,7 +29,9 @@ public record SecondStore(ObjectStore store, String clusterId) {
     /** Marks the store as a copy. Rejects the cluster's own store, whose archives an expiry would delete. */
     public void claim() throws IOException {
         String marker = clusterId + "/backups/copy";
-        if (ObjectCopy.sizes(store, marker).isEmpty()) {
+        // A cluster may have adopted this store, or a bucket that was filled from it.
+        if (ObjectCopy.sizes(store, marker).isEmpty()
+                || !ObjectCopy.sizes(store, clusterId + "/writers/").isEmpty()) {
             if (!ObjectCopy.sizes(store, clusterId + "/").isEmpty()) {
                 throw new IOException(store + " has objects of cluster " + clusterId
                         + " that braid backup copy did not write; choose another bucket or prefix");

@@ -25,9 +25,17 @@ public final class PointIndex {
     public static PointIndex list(ObjectStore store, String clusterId) throws StoreException {
         PointIndex index = new PointIndex();
         store.list(clusterId.isEmpty() ? "" : PointId.indexPrefix(clusterId), object -> index.add(object.key()));
+        index.holds.forEach(hold -> index.keepIfLost(hold.point()));
         index.holds.removeIf(hold -> !index.has(hold.point().pointKey()));
         index.holds.sort(Comparator.comparing(Hold::key));
         return index;
+    }
+
+    /** Treats a held point whose {@link PointId#pointKey} has disappeared as damaged, not as a failed attempt. */
+    private void keepIfLost(PointId id) {
+        if (!has(id.pointKey()) && has(id.startedKey()) && !has(id.expiringKey())) {
+            keys.addAll(List.of(id.pointKey(), id.damagedKey()));
+        }
     }
 
     private void add(String key) {

@@ -45,7 +45,7 @@ public record RestorePoints(ObjectStore store, String clusterId) {
             if (!e.concernsOneObject()) {
                 throw e;
             }
-            if (e.kind() == StoreException.Kind.MISSING) {
+            if (e.kind() == StoreException.Kind.MISSING && index.holdsOf(id).isEmpty()) {
                 return Optional.empty();
             }
             point = new BackupResponse.Point(id.name(), id.clusterId(), id.timeMs(), -1, -1);

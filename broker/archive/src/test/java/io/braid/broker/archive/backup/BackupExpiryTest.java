@@ -7,6 +7,7 @@ import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
+import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.config.PointRetention;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
@@ -182,5 +183,51 @@ class BackupExpiryTest {
         assertThat(PointIndex.list(store, "c").all())
                 .extracting(id -> id.name().substring(6, 11))
                 .containsExactly("19-00", "26-00", "29-00", "30-00", "31-00", "31-12", "31-18");
+    }
+
+    @Test
+    void heldPointThatLostItsPointObjectStaysAndIsReportedUntilItIsReleased() throws IOException {
+        PointId held = id(attempt(2 * RETENTION_MS, true));
+        List<String> newest = attempt(0, true);
+        new Holds(store, "c").hold(held, "audit", NOW_MS + 1);
+        store.delete(List.of(held.pointKey()));
+        List<String> rest = store.keys();
+
+        expire(0, () -> {});
+
+        assertThat(store.keys()).isEqualTo(rest);
+        RestorePoints points = new RestorePoints(store, "c");
+        assertThat(points.resolve("audit")).isEqualTo(held);
+        assertThat(points.list().get(0).marks().holds()).containsExactly("audit");
+        BackupSchedule schedule = new BackupSchedule(-1, RETENTION_MS, NOW_MS);
+        schedule.onListed(points.index(), NOW_MS);
+        assertThat(schedule.status(true).failing()).isTrue();
+        assertThat(schedule.status(true).failure()).contains("verify audit");
+
+        new Holds(store, "c").release("audit");
+        expire(0, () -> {});
+        assertThat(store.keys()).containsExactlyInAnyOrderElementsOf(newest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void missingNewestPointIsReplacedEarlyUnlessItHasExpired(boolean expired) throws StoreException {
+        BackupSchedule schedule = new BackupSchedule(7 * RETENTION_MS, RETENTION_MS, 0);
+        attempt(expired ? RETENTION_MS + 1 : 1000, true);
+        schedule.onListed(PointIndex.list(store, "c"), NOW_MS);
+        assertThat(schedule.isPointDue(NOW_MS)).isFalse();
+
+        schedule.onListed(PointIndex.EMPTY, NOW_MS);
+
+        assertThat(schedule.isPointDue(NOW_MS)).isEqualTo(!expired);
+    }
+
+    @Test
+    void secondStoreIsRejectedOnceABrokerHasClaimedIt() throws IOException {
+        SecondStore second = new SecondStore(store, "c");
+        second.claim();
+        PointIndex.mark(store, "c/writers/1-2-3-00000000000000ff");
+
+        assertThatThrownBy(second::claim).hasMessageContaining("did not write");
     }
 }
