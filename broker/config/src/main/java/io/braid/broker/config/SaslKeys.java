@@ -168,7 +168,7 @@ public final class SaslKeys {
             "",
             "",
             "Files of client properties whose logins links may use, such as Kerberos or a plugin. A link needs the same"
-                    + " sasl.* settings as one file, and addresses from that file's bootstrap.servers.");
+                    + " protocol and sasl.* settings as one file, and addresses from that file's bootstrap.servers.");
 
     private static final String CLIENT_ONLY =
             "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";

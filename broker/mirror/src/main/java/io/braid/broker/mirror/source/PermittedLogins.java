@@ -25,7 +25,7 @@ public interface PermittedLogins {
     /** For a command, whose user has chosen the settings. The brokers check them again. */
     PermittedLogins OF_USER = (servers, sasl) -> SourceLogin.needsPermission(sasl);
 
-    /** Returns whether a link may connect to these addresses with exactly these {@code sasl.*} settings. */
+    /** Returns whether a link may connect to these addresses with exactly this protocol and these {@code sasl.*} settings. */
     boolean permits(List<InetSocketAddress> servers, Map<String, String> sasl);
 
     /** Returns the settings of a stored link, or throws like {@link SourceSettings#of}. */
@@ -56,8 +56,9 @@ public interface PermittedLogins {
         Map<String, String> login = SourceLogin.saslSettings(
                 lines.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, lines::getProperty)));
         String addresses = lines.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
-        if (addresses == null || login.isEmpty()) {
-            throw new IOException("the file needs the source's bootstrap.servers and sasl.* settings");
+        if (addresses == null || !login.containsKey(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG)) {
+            throw new IOException(
+                    "the file needs the source's bootstrap.servers, security.protocol and sasl.* settings");
         }
         List<InetSocketAddress> permitted = SourceSettings.addresses(addresses);
         return (servers, sasl) -> permitted.containsAll(servers) && login.equals(sasl);

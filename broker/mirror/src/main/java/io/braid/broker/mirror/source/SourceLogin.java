@@ -1,12 +1,14 @@
 package io.braid.broker.mirror.source;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.types.Password;
@@ -50,11 +52,17 @@ final class SourceLogin {
 
     private SourceLogin() {}
 
+    /** Returns the {@code sasl.*} settings and the protocol, which decides whether the credentials are encrypted. */
     static Map<String, String> saslSettings(Map<String, String> settings) {
-        return settings.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("sasl."))
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().strip()));
+        Map<String, String> sasl = new HashMap<>();
+        settings.forEach((key, value) -> {
+            if (key.startsWith("sasl.")) {
+                sasl.put(key, value.strip());
+            } else if (key.equals(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG)) {
+                sasl.put(key, value.strip().toUpperCase(Locale.ROOT));
+            }
+        });
+        return sasl;
     }
 
     /** Returns whether the settings use Kerberos or a plugin. See {@link PermittedLogins}. */

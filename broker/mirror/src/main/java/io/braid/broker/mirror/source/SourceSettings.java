@@ -74,7 +74,7 @@ public final class SourceSettings {
         if (hasLogin && !permitted && SourceLogin.needsPermission(sasl)) {
             throw new IllegalArgumentException(SourceLogin.privilegedKey(sasl).orElseThrow()
                     + " is not permitted for this source; use PLAIN, SCRAM or OAUTHBEARER,"
-                    + " or add a file with the same bootstrap.servers and sasl.* settings to "
+                    + " or add a file with the same bootstrap.servers, security.protocol and sasl.* settings to "
                     + SaslKeys.LINK_LOGINS.name() + " on every broker");
         }
         SortedMap<String, String> accepted = new TreeMap<>();

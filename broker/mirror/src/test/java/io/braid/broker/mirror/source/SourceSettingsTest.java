@@ -69,7 +69,8 @@ class SourceSettingsTest {
     void nodePermitsOnlyTheLoginAndAddressesOfItsFile(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("source.properties"),
-                "\uFEFFbootstrap.servers=127.0.0.1:1, 127.0.0.1:2\r\nsasl.mechanism=CUSTOM \r\nsasl.client.callback.handler.class=a.B\r\n");
+                "\uFEFFbootstrap.servers=127.0.0.1:1, 127.0.0.1:2\r\nsecurity.protocol=SASL_SSL\r\n"
+                        + "sasl.mechanism=CUSTOM \r\nsasl.client.callback.handler.class=a.B\r\n");
         PermittedLogins logins = PermittedLogins.inFiles(List.of(file.toString()));
         settings.remove("sasl.jaas.config");
         settings.putAll(Map.of("sasl.mechanism", "CUSTOM", "sasl.client.callback.handler.class", "a.B"));
@@ -78,9 +79,12 @@ class SourceSettingsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SourceSettings.of("127.0.0.1:2,127.0.0.1:3", settings, logins))
                 .withMessageContaining("mirror.login.files");
-        settings.put("sasl.login.class", "a.C");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> SourceSettings.of("127.0.0.1:2", settings, logins))
-                .withMessageContaining("mirror.login.files");
+        Map.of("sasl.login.class", "a.C", "security.protocol", "SASL_PLAINTEXT").forEach((key, value) -> {
+            Map<String, String> changed = new HashMap<>(settings);
+            changed.put(key, value);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> SourceSettings.of("127.0.0.1:2", changed, logins))
+                    .withMessageContaining("mirror.login.files");
+        });
     }
 }
