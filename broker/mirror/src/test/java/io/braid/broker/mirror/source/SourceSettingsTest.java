@@ -69,8 +69,12 @@ class SourceSettingsTest {
     void nodePermitsOnlyTheLoginAndAddressesOfItsFile(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(
                 directory.resolve("source.properties"),
-                "\uFEFFbootstrap.servers=127.0.0.1:1, 127.0.0.1:2\r\nsecurity.protocol=SASL_SSL\r\n"
-                        + "sasl.mechanism=CUSTOM \r\nsasl.client.callback.handler.class=a.B\r\n");
+                String.join(
+                        "\r\n",
+                        "\uFEFFbootstrap.servers=127.0.0.1:1, 127.0.0.1:2",
+                        "security.protocol=SASL_SSL",
+                        "sasl.mechanism=CUSTOM ",
+                        "sasl.client.callback.handler.class=a.B"));
         PermittedLogins logins = PermittedLogins.inFiles(List.of(file.toString()));
         settings.remove("sasl.jaas.config");
         settings.putAll(Map.of("sasl.mechanism", "CUSTOM", "sasl.client.callback.handler.class", "a.B"));
