@@ -6,7 +6,6 @@ import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorApis;
-import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The APIs that operator tools can send to any broker. */
@@ -60,29 +59,25 @@ public final class OperatorApis {
                         START_RESTORE,
                         "StartRestore",
                         StartRestoreRequest::new,
-                        () -> new RestoresResponse(START_RESTORE, List.of()))
-                .vendor(
-                        END_RESTORE,
-                        "EndRestore",
-                        EndRestoreRequest::new,
-                        () -> new RestoresResponse(END_RESTORE, List.of()))
+                        () -> new RestoresResponse(START_RESTORE))
+                .vendor(END_RESTORE, "EndRestore", EndRestoreRequest::new, () -> new RestoresResponse(END_RESTORE))
                 .vendor(
                         LIST_RESTORES,
                         "ListRestores",
                         ListRestoresRequest::new,
-                        () -> new RestoresResponse(LIST_RESTORES, List.of()))
+                        () -> new RestoresResponse(LIST_RESTORES))
                 .vendor(RESTART_CHECK, "RestartCheck", RestartCheckRequest::new, RestartCheckResponse::new)
                 .vendor(DESCRIBE_HEALTH, "DescribeHealth", DescribeHealthRequest::new, DescribeHealthResponse::new)
                 .vendor(
                         DESCRIBE_STORAGE,
                         "DescribeStorage",
                         () -> new StorageRequest(DESCRIBE_STORAGE),
-                        () -> new StorageResponse(DESCRIBE_STORAGE, StorageStatus.DISABLED))
+                        () -> new StorageResponse(DESCRIBE_STORAGE))
                 .vendor(
                         UPLOAD_SHARDS,
                         "UploadShards",
                         () -> new StorageRequest(UPLOAD_SHARDS),
-                        () -> new StorageResponse(UPLOAD_SHARDS, StorageStatus.DISABLED))
+                        () -> new StorageResponse(UPLOAD_SHARDS))
                 .vendor(DESCRIBE_MIRRORS, "DescribeMirrors", DescribeMirrorsRequest::new, DescribeMirrorsResponse::new)
                 .vendor(ALTER_MIRROR, "AlterMirror", AlterMirrorRequest::new, AlterMirrorResponse::new)
                 .vendor(MIRROR_TOPICS, "MirrorTopics", MirrorTopicsRequest::new, MirrorTopicsResponse::new)
@@ -93,22 +88,22 @@ public final class OperatorApis {
                         CREATE_BACKUP,
                         "CreateBackup",
                         () -> new BackupRequest(CREATE_BACKUP, ""),
-                        () -> new BackupResponse(CREATE_BACKUP, List.of()))
+                        () -> new BackupResponse(CREATE_BACKUP))
                 .vendor(
                         LIST_BACKUPS,
                         "ListBackups",
                         () -> new BackupRequest(LIST_BACKUPS, ""),
-                        () -> new BackupResponse(LIST_BACKUPS, List.of()))
+                        () -> new BackupResponse(LIST_BACKUPS))
                 .vendor(
                         VERIFY_BACKUP,
                         "VerifyBackup",
                         () -> new BackupRequest(VERIFY_BACKUP, ""),
-                        () -> new BackupResponse(VERIFY_BACKUP, List.of()))
+                        () -> new BackupResponse(VERIFY_BACKUP))
                 .vendor(
                         HOLD_BACKUP,
                         "HoldBackup",
                         () -> new BackupRequest(HOLD_BACKUP, ""),
-                        () -> new BackupResponse(HOLD_BACKUP, List.of()))
+                        () -> new BackupResponse(HOLD_BACKUP))
                 .vendor(SUBMIT_COMMAND, "SubmitCommand", SubmitCommandRequest::new, SubmitCommandResponse::new)
                 .build();
     }
