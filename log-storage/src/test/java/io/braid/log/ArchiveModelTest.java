@@ -79,6 +79,11 @@ class ArchiveModelTest {
             assertThat(status.pendingBytes()).as("%s", status).isZero();
             assertThat(status.deadBytes()).as("%s", status).isZero();
             assertThat(shard.store.keys())
+                    .as(
+                            "%s",
+                            shard.replicas.stream()
+                                    .map(one -> one.status().failure() + " " + one.damage())
+                                    .toList())
                     .filteredOn(key -> key.endsWith(".segment"))
                     .hasSize(status.objects());
             for (ArchivedShard.Replica replica : shard.replicas) {

@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -148,14 +147,11 @@ class ArchiveRepairTest {
     @CsvSource({".segment, start", ".segment, end", ".catalog, missing", ".catalog, end"})
     void routineChecksFindDamageThatNoReaderMeets(String suffix, String how) throws IOException {
         archive(LOCAL, 15);
-        Map<String, ByteBuffer> before = contents("");
+        Map<String, ByteBuffer> before = contents(".segment");
         damage(keys(suffix).get(0), how);
         shard.elect(follower);
         assertIntact();
-        assertThat(contents(""))
-                .containsAllEntriesOf(before.entrySet().stream()
-                        .filter(one -> one.getKey().endsWith(".segment"))
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        assertThat(contents(".segment")).isEqualTo(before);
         Catalog catalog = follower.log().archive().forCopy().catalog();
         assertThat(Catalog.load(shard.store, follower.remote.keys(0), catalog.name()))
                 .isEqualTo(catalog);
@@ -270,6 +266,21 @@ class ArchiveRepairTest {
         shard.settle();
         assertIntact();
         assertThat(shard.leader.status().objects()).isEqualTo(2);
+    }
+
+    @Test
+    void newLeaderHasAFollowerRepairAnIndexThatItCannotDownload() throws IOException {
+        write(LOCAL, 1);
+        while (shard.leader.status().objects() == 0) {
+            shard.leader.log().archive().uploadNow();
+            shard.leader.step();
+            shard.commit();
+        }
+        Map<String, ByteBuffer> before = contents(".segment");
+        damage(keys(".segment").get(0), "end");
+        shard.elect(follower);
+        assertIntact();
+        assertThat(contents(".segment")).isEqualTo(before);
     }
 
     @ParameterizedTest

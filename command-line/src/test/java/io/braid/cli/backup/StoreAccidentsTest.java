@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
@@ -92,6 +93,7 @@ class StoreAccidentsTest {
             braid(node, "topics alter tiered --config local.retention.bytes=300000");
             write();
             braid(node, "storage upload");
+            awaitLocalCopyFrom(localStart);
             suffer(accident);
             braid(node, "topics alter tiered --config local.retention.bytes=0");
             deleteReportedRecords(localStart);
@@ -140,6 +142,17 @@ class StoreAccidentsTest {
                                         .offset(),
                                 value);
             }
+        }
+    }
+
+    private void awaitLocalCopyFrom(long offset) {
+        TopicPartition partition = new TopicPartition(TIERED, 0);
+        try (Admin admin = node.admin()) {
+            WAIT.until(
+                    () -> admin.listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
+                            .partitionResult(partition)
+                            .get(),
+                    local -> local.offset() <= offset);
         }
     }
 

@@ -107,6 +107,32 @@ class StorageCommandsTest {
     }
 
     @Test
+    void clusterRefillsAnEmptiedStoreAfterAFailover() throws Exception {
+        try (var cluster = TestCluster.inThisJvm(dir.resolve("nodes"), 3, settings())) {
+            cluster.createTopic("t", 1, Map.of());
+            cluster.awaitInSync("t", 3);
+            int leader = cluster.leader("t");
+            TestNode node = cluster.node(leader % 3 + 1);
+            write(node, "t", "value");
+            assertThat(run(node, "storage upload").code()).isZero();
+            WAIT.until(() -> run(node, "storage status"), status -> status.code() == 0);
+            cluster.take(leader).close();
+
+            Files.move(dir.resolve("store"), dir.resolve("emptied"));
+            Files.createDirectory(dir.resolve("store"));
+            cluster.start(leader);
+
+            WAIT.until(() -> run(node, "storage status --verify"), status -> status.code() == 0);
+            try (Stream<Path> old = Files.walk(dir.resolve("emptied"))) {
+                assertThat(old.filter(file -> file.toString().endsWith(".segment")))
+                        .anySatisfy(file -> assertThat(dir.resolve("store")
+                                        .resolve(dir.resolve("emptied").relativize(file)))
+                                .hasSameBinaryContentAs(file));
+            }
+        }
+    }
+
+    @Test
     void failingStoreIsOnlyAWarning() throws Exception {
         try (TestNode node = TestNode.start(dir.resolve("data"), settings())) {
             Files.move(dir.resolve("store"), dir.resolve("unmounted"));

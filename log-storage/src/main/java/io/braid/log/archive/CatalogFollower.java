@@ -33,7 +33,7 @@ final class CatalogFollower extends ArchiveJob {
     /** The last catalog that a missing or corrupt object kept this replica from applying, or null. */
     private volatile Blockage blockage;
 
-    private record Blockage(ObjectName catalog, long sinceMs) {}
+    private record Blockage(ObjectName catalog, String reason, long sinceMs) {}
 
     CatalogFollower(ReplicaArchive replica, LocalCopies copies) {
         this.replica = replica;
@@ -84,7 +84,7 @@ final class CatalogFollower extends ArchiveJob {
     @Override
     Task start(long nowMs) {
         ArchiveMarks.CatalogMark mark = replica.log.marks().catalog().orElseThrow();
-        Blockage onDamage = new Blockage(mark.name(), nowMs - Math.max(0, blockedForMs(nowMs)));
+
         Task task = follow(mark, nowMs);
         return () -> {
             try {
@@ -92,10 +92,25 @@ final class CatalogFollower extends ArchiveJob {
                 blockage = null;
                 return step;
             } catch (StoreException e) {
-                blockage = e.concernsOneObject() ? onDamage : null;
+                onStoreFailed(mark.name(), e, nowMs);
                 throw e;
             }
         };
+    }
+
+    /** Reports corrupt new objects, because a replica that has already applied the catalog may be able to repair them. */
+    private void onStoreFailed(ObjectName catalog, StoreException failure, long nowMs) throws StoreException {
+        Blockage last = blockage;
+        if (last == null || !last.catalog().equals(catalog) || !last.reason().equals(failure.getMessage())) {
+            blockage = failure.concernsOneObject() ? new Blockage(catalog, failure.getMessage(), nowMs) : null;
+        }
+        for (CatalogEntry entry : known.entries()) {
+            if (!replica.open().has(entry)
+                    && replica.context.objects().suspects().remove(entry.name())
+                    && failure.kind() == StoreException.Kind.DAMAGED) {
+                replica.reportCorrupt(entry.name());
+            }
+        }
     }
 
     private Task follow(ArchiveMarks.CatalogMark mark, long nowMs) {

@@ -117,7 +117,7 @@ final class Repairs extends ArchiveJob {
             };
         }
         if (entry.isPresent() && listing.segments.containsKey(name) && !listing.reported.contains(name)) {
-            replica.remote().store().put(replica.keys().damaged(name), ObjectStore.Content.of(new byte[0]));
+            replica.reportCorrupt(name);
         }
         return () -> {};
     }

@@ -10,6 +10,7 @@ import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.segment.Segment;
+import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -56,6 +57,11 @@ final class ReplicaArchive extends ArchiveJob {
     /** Downloads a catalog, unless it is missing or corrupt. Called by a task. */
     Optional<Catalog> load(ObjectName name) throws StoreException {
         return Catalog.loadIfIntact(remote().store(), keys(), name);
+    }
+
+    /** Makes the other replicas verify a segment in their next check. Called by a task. */
+    void reportCorrupt(ObjectName segment) throws StoreException {
+        remote().store().put(keys().damaged(segment), ObjectStore.Content.of(new byte[0]));
     }
 
     /** Returns whether the log names no newer catalog, committed or not. */

@@ -81,10 +81,15 @@ public final class RemoteObject implements SegmentStore {
 
     /** Downloads the index file, and replaces any existing one. */
     public void downloadIndex() throws IOException {
-        shard.create(
-                indexFile(),
-                file -> ObjectFormat.downloadTail(
-                        shard.remote().store(), key(), stored, Channels.newOutputStream(file)));
+        try {
+            shard.create(
+                    indexFile(),
+                    file -> ObjectFormat.downloadTail(
+                            shard.remote().store(), key(), stored, Channels.newOutputStream(file)));
+        } catch (StoreException e) {
+            health.onFailedRead(e);
+            throw e;
+        }
     }
 
     /** Reads the entire index file and returns whether it matches the object. */
