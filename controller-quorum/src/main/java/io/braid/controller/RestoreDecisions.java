@@ -4,6 +4,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Restore;
 import io.braid.image.Restores;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,16 @@ public final class RestoreDecisions {
                         Errors.POLICY_VIOLATION,
                         "the restore of " + other.spec().describe()
                                 + " is running; wait for it, or run braid topics restores --cancel " + other.name());
+            }
+        }
+        // A move that has already read a partition's end would switch to a copy without the restored records.
+        for (TopicImage topic : image.relocatedTopics()) {
+            if (topic.relocations()
+                    .anyActive(one -> one.move().isPresent() && restore.covers(topic, one.partition()))) {
+                return failed(
+                        Errors.POLICY_VIOLATION,
+                        "a partition of " + topic.name() + " is moving; wait for it, or run braid topics move "
+                                + topic.name() + " --cancel");
             }
         }
         return image.restores().running().size() < Restores.MAX_RUNNING

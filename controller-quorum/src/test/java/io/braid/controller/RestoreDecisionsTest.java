@@ -66,6 +66,22 @@ class RestoreDecisionsTest {
                 .isEqualTo(controller.image().restores().all());
     }
 
+    @Test
+    void shardIsNotRefilledDuringAMove() {
+        Uuid id = new Uuid(1, 2);
+        controller.apply(creation(id, 1));
+        int shard = controller.image().topic(id).orElseThrow().shardOf(0);
+        var spec = new RestoreSpec(TopicScope.ALL, "", List.of(shard), false, RestoreSpec.OnConflict.FAIL);
+        var refill = new Restore(1, spec, "p", 1, Phase.CREATING, restore.progress(), "");
+
+        controller.apply(
+                new Command.MovePartitions(List.of(new MoveStep(id, 0, new MoveStep.ToShard(shard ^ 1, false)))));
+        assertThat(alter(refill, Command.AlterRestore.NEW)).isFalse();
+
+        controller.apply(new Command.MovePartitions(List.of(new MoveStep(id, 0, new MoveStep.Cancel()))));
+        assertThat(alter(refill, Command.AlterRestore.NEW)).isTrue();
+    }
+
     private boolean alter(Restore next, int previousDriver) {
         return controller.apply(new Command.AlterRestore(next, previousDriver)).ok();
     }

@@ -84,6 +84,41 @@ class ShardRestoreTest {
             assertThat(next(consumer).offset())
                     .as("the position from before the loss")
                     .isEqualTo(1);
+
+            TestMoves moves = new TestMoves(node);
+            braid(
+                    node,
+                    "topics restores --resume-retention "
+                            + moves.image().restores().all().get(0).name());
+            assertThat(moves.image().topic("t").orElseThrow().configs()).doesNotContainKey("retention.paused");
+            assertThat(moves.image().topic("lost").orElseThrow().configs()).containsEntry("retention.paused", "true");
+        }
+    }
+
+    @Test
+    void partitionThatMovedAfterTheLossIsReported() throws Exception {
+        String[] settings = BackupSupport.settings(Files.createDirectory(dir.resolve("store")));
+        String point;
+        try (TestNode node = TestNode.start(dir.resolve("data"), settings);
+                var producer = node.producer()) {
+            braid(node, "topics create t --partitions 6");
+            producer.send(record("t", 0, "lost")).get();
+            point = BackupSupport.create(node);
+        }
+        Utils.delete(dir.resolve("data/shards").toFile());
+
+        try (TestNode node = TestNode.start(dir.resolve("data"), settings)) {
+            TestMoves moves = new TestMoves(node);
+            int from = moves.relocation("t", 0).home().shardId();
+            moves.move("t", 0);
+            String advice =
+                    "shards restore " + moves.relocation("t", 0).home().shardId() + " --topic t --point " + point;
+
+            assertThat(BackupSupport.failure("shards restore " + from + " --bootstrap " + node.bootstrap()))
+                    .contains("t-0 has moved", advice);
+
+            braid(node, advice);
+            assertThat(read(node, "t", 0).values()).containsExactly("lost");
         }
     }
 

@@ -13,6 +13,15 @@ import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ResumePointsRequest;
+import io.braid.protocol.scan.ResumePointsResponse;
+import io.braid.protocol.scan.ScanApis;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,11 +30,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -229,11 +241,7 @@ class TopicRestoreTest {
         commit("waiting", "slow", 1);
         String point = BackupSupport.create(node);
         braid(node, "topics delete slow");
-        Map<Path, byte[]> packs = new HashMap<>();
-        for (Path pack : BackupSupport.objects(store, point + "/shard-")) {
-            packs.put(pack, Files.readAllBytes(pack));
-            Files.delete(pack);
-        }
+        Map<Path, byte[]> packs = removePacks(point);
         assertThat(failure("topics restore slow --to canceled")).contains("does not exist", "--cancel");
         braid(
                 node,
@@ -260,9 +268,8 @@ class TopicRestoreTest {
             assertThatThrownBy(() -> consumer.endOffsets(consumer.assignment(), Duration.ofMillis(200)))
                     .isInstanceOf(TimeoutException.class);
             assertThat(reader.poll(Duration.ofMillis(300))).isEmpty();
-            for (var pack : packs.entrySet()) {
-                Files.write(pack.getKey(), pack.getValue());
-            }
+            assertThat(scanFetchesOffset(consumer.groupMetadata(), "slow")).isTrue();
+            putBack(packs);
             braid(node, "topics restore slow --groups");
 
             assertThat(sent.get().offset()).isEqualTo(2);
@@ -296,6 +303,60 @@ class TopicRestoreTest {
         assertThat(failure("topics restores --cancel 1")).contains("no restore has this id");
 
         assertThat(image().restores().all()).isEqualTo(before);
+    }
+
+    @Test
+    void copyOfAShardIsCompletedAfterTheDeletionOfItsOriginal() throws Exception {
+        write("original", 0, "a");
+        String point = BackupSupport.create(node);
+        String restore =
+                "shards restore " + image().topic("original").orElseThrow().shardOf(0)
+                        + " --topic original --to survivor --point " + point;
+        Map<Path, byte[]> packs = removePacks(point);
+        failure(restore);
+
+        braid(node, "topics delete original");
+        putBack(packs);
+        braid(node, restore);
+
+        assertThat(read(node, "survivor", 0).values()).containsExactly("a");
+    }
+
+    private static Map<Path, byte[]> removePacks(String point) throws IOException {
+        Map<Path, byte[]> packs = new HashMap<>();
+        for (Path pack : BackupSupport.objects(store, point + "/shard-")) {
+            packs.put(pack, Files.readAllBytes(pack));
+            Files.delete(pack);
+        }
+        return packs;
+    }
+
+    private static void putBack(Map<Path, byte[]> packs) throws IOException {
+        for (var pack : packs.entrySet()) {
+            Files.write(pack.getKey(), pack.getValue());
+        }
+    }
+
+    private static boolean scanFetchesOffset(ConsumerGroupMetadata member, String topic) throws Exception {
+        var request = new ResumePointsRequest(
+                member.groupId(),
+                member.memberId(),
+                member.generationId(),
+                image().topic(topic).orElseThrow().id(),
+                RangeSet.range(0, 1),
+                false,
+                List.of());
+        var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        ApiCatalog apis = ScanApis.addTo(ApiCatalog.builder()).build();
+        try (var client = ProtocolClient.connect("127.0.0.1", Utils.getPort(node.bootstrap()), apis, loops)
+                .get()) {
+            var response = (ResumePointsResponse)
+                    client.send(request.apiKey(), ScanApis.VERSION, request, Duration.ofMinutes(1))
+                            .get();
+            return response.withOffsets().contains(0);
+        } finally {
+            var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
     }
 
     private static String idOf(String result) {

@@ -91,6 +91,9 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
         if (firstAdded < topic.partitionCount()) {
             withOffsets = withOffsets.union(partitions.intersect(RangeSet.range(firstAdded, topic.partitionCount())));
         }
+        if (context.image().restores().awaitsOffsets(topic)) {
+            withOffsets = partitions; // The member's OffsetFetch then waits for the restored offsets.
+        }
         context.respond(reply(), new ResumePointsResponse(Errors.NONE, points, withOffsets));
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.archive.online;
 
 import io.braid.image.Restore;
+import io.braid.image.TopicImage;
 import io.braid.log.remote.RemoteWaits;
 import java.io.IOException;
 import java.util.List;
@@ -39,6 +40,7 @@ final class RestoreAttempt {
             }
         }
         countTopics();
+        select().forEachMovedAway(this::omitMoved);
         node.release(restore);
         report.store(Restore.Phase.DONE);
     }
@@ -70,6 +72,13 @@ final class RestoreAttempt {
                         source -> report.omit(
                                 "the topic " + selection.targetName(source)
                                         + " was not restored, because a client created or deleted it meanwhile; run the command again"));
+    }
+
+    /** A move after the loss has copied none of the lost records, and the metadata does not record the time of a move. */
+    private void omitMoved(TopicImage topic, int partition) {
+        report.omit(topic.name() + "-" + partition
+                + " has moved since the restore point; if it lacks records, run braid shards restore "
+                + topic.shardOf(partition) + " --topic " + topic.name() + " --point " + point.name());
     }
 
     private TopicSelection select() {

@@ -140,9 +140,13 @@ record RestoredTopics(RestoreNode node) {
                 ConfigChange.Operation.set(PAUSED, "true"));
     }
 
+    /** Leaves the topics of other restores paused, although they may share a refilled shard. */
     void resumeRetention(Restore restore) throws IOException {
+        List<Restore> all = node.image().restores().all();
         alter(
                 inScope(restore)
+                        .filter(topic ->
+                                all.stream().noneMatch(other -> other.id() != restore.id() && other.created(topic)))
                         .filter(topic -> isPaused(topic)
                                 && IntStream.range(0, topic.partitionCount())
                                         .anyMatch(partition -> restore.covers(topic, partition))),

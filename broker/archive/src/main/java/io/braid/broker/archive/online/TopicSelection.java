@@ -7,6 +7,7 @@ import io.braid.image.TopicImage;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -48,10 +49,27 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
         return spec().shards().isEmpty() ? all : all.filter(partition -> isInShards(source, partition));
     }
 
+    /** If the original is deleted while its copy is being filled, the copy gets all partitions. */
     private boolean isInShards(TopicImage source, int partition) {
         return live.topic(source.id())
-                .filter(now -> !now.isView() && !now.isMirrored() && spec().hasShard(now.shardOf(partition)))
-                .isPresent();
+                .map(now -> isRefillable(now) && spec().hasShard(now.shardOf(partition)))
+                .orElseGet(() -> live.topic(restore.idFor(source)).isPresent());
+    }
+
+    private static boolean isRefillable(TopicImage topic) {
+        return !topic.isView() && !topic.isMirrored();
+    }
+
+    /** Visits the partitions that have left the selected shards since the point, with their current topics. */
+    void forEachMovedAway(ObjIntConsumer<TopicImage> action) {
+        for (TopicImage now : live.relocatedTopics()) {
+            if (isRefillable(now) && spec().scope().contains(now.name())) {
+                saved.topic(now.id()).ifPresent(source -> IntStream.range(0, source.partitionCount())
+                        .filter(partition ->
+                                spec().hasShard(source.shardOf(partition)) && !spec().hasShard(now.shardOf(partition)))
+                        .forEach(partition -> action.accept(now, partition)));
+            }
+        }
     }
 
     /** Returns whether the point was created while another restore was filling a source. */
