@@ -1,7 +1,6 @@
 package io.braid.broker.archive.online;
 
 import io.braid.broker.archive.backup.Backups;
-import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.config.NodeConfig;
@@ -17,6 +16,7 @@ import io.braid.log.store.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,6 +39,9 @@ public record RestoreNode(
         Backups backups) {
     static final String SCRATCH_DIRECTORY = "restore-scratch";
 
+    /** Outlasts an outage, and ends a hold that a crash or a copy of the store has left behind. */
+    private static final Duration HOLD_TIME = Duration.ofDays(7);
+
     int id() {
         return config.node().nodeId();
     }
@@ -55,9 +58,12 @@ public record RestoreNode(
                 .resolve(SCRATCH_DIRECTORY);
     }
 
-    /** Keeps the point from expiring until {@link #release}. Blocks. */
+    /** Adds or renews the hold that keeps the point from expiring. Blocks. */
     void hold(Restore restore) throws IOException {
-        holds().hold(new PointId(image().clusterId(), restore.point()), holdName(restore), Hold.FOREVER);
+        holds().hold(
+                        new PointId(image().clusterId(), restore.point()),
+                        holdName(restore),
+                        System.currentTimeMillis() + HOLD_TIME.toMillis());
     }
 
     void release(Restore restore) throws IOException {

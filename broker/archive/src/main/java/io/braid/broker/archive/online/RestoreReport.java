@@ -8,9 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the work of an attempt, and stores the totals in the metadata. Owned by the driver's thread; blocks. */
+/** Counts the work of an attempt, stores the totals in the metadata, and renews the point's hold. Owned by the driver's thread; blocks. */
 final class RestoreReport {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RENEWAL_NS = TimeUnit.HOURS.toNanos(1);
     private static final int MAX_EXAMPLES = 20;
     private static final int MAX_MESSAGE_LENGTH = 600;
 
@@ -19,6 +20,7 @@ final class RestoreReport {
     private final List<String> examples = new ArrayList<>();
     private Restore restore;
     private long storedNs = System.nanoTime();
+    private long renewedNs = System.nanoTime();
     private int topics;
     private int skippedTopics;
     private int shards;
@@ -74,6 +76,10 @@ final class RestoreReport {
     }
 
     private void storeIfDue() throws IOException {
+        if (System.nanoTime() - renewedNs >= RENEWAL_NS) {
+            node.hold(restore);
+            renewedNs = System.nanoTime();
+        }
         if (System.nanoTime() - storedNs >= INTERVAL_NS) {
             store(restore.phase());
         }
