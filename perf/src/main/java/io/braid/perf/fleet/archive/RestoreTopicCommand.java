@@ -37,7 +37,7 @@ final class RestoreTopicCommand extends ArchiveBenchmark {
             Fleet fleet = nodes.fleet(new LoadTopics("device", topics, 1, 1), RECORD_BYTES, Map.of());
             for (int round = 0; round < records; round++) {
                 fleet.fill(bytes / records);
-                nodes.braid("storage", "upload"); // puts each of a topic's records into another object
+                nodes.braid("storage", "upload"); // spreads each topic over objects, which the archive may merge
             }
             nodes.awaitUploads();
             nodes.braid("backup", "create");
