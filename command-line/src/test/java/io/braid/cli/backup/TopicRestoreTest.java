@@ -150,6 +150,20 @@ class TopicRestoreTest {
     }
 
     @Test
+    void laterDeletionDoesNotHideAnEarlierOne() throws Exception {
+        write("d.first", 0, "a");
+        write("d.second", 0, "b");
+        String older = BackupSupport.create(node);
+        braid(node, "topics delete d.first");
+        String newer = BackupSupport.create(node);
+        braid(node, "topics delete d.second");
+
+        assertThat(failure("topics restore --prefix d.")).contains("different times", older, newer);
+        assertThat(braid(node, "topics restore --prefix d. --point " + newer)).contains("topics=1 skipped=0");
+        assertThat(braid(node, "topics restore --prefix d. --point " + older)).contains("topics=1 skipped=1");
+    }
+
+    @Test
     void abortedAndOpenTransactionsStayInvisible() throws Exception {
         braid(node, "topics create tx --partitions 1");
         try (var producer = node.producer("transactional.id", "tx");

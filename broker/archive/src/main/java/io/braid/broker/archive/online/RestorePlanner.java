@@ -106,6 +106,9 @@ final class RestorePlanner {
                 continue;
             }
             if (selection.sources().anyMatch(source -> selection.isDeleted(source) && !selection.skips(source))) {
+                if (spec.scope().prefixed()) {
+                    requireNoEarlierDeletion(point, ids.subList(0, i));
+                }
                 return point;
             }
             newest = newest == null || point.name().equals(earlierPoint) ? point : newest;
@@ -115,6 +118,24 @@ final class RestorePlanner {
                     "no restore point has " + spec.scope().describe() + "; see braid backup list");
         }
         return newest;
+    }
+
+    /** One later, routine deletion would otherwise hide the deletion that the operator wants to undo. */
+    private void requireNoEarlierDeletion(OpenPoint chosen, List<PointId> older) throws IOException {
+        for (int i = older.size() - 1; i >= 0; i--) {
+            TopicSelection selection = select(load(older.get(i)), RestoreProgress.planned(0, 0));
+            long missing = selection
+                    .sources()
+                    .filter(source -> selection.isDeleted(source) && !selection.skips(source))
+                    .filter(source -> chosen.image().topic(source.id()).isEmpty())
+                    .count();
+            if (missing > 0) {
+                throw new InvalidRequestException(
+                        "the topics were deleted at different times: restore point " + chosen.name()
+                                + " has the latest deletions, but lacks " + missing + " of the deleted topics in "
+                                + older.get(i).name() + "; choose one with --point, or restore both, newest first");
+            }
+        }
     }
 
     private OpenPoint newestBeforeLoss() throws IOException {
