@@ -21,6 +21,9 @@ final class ActivePartition {
     /** Whether a request for the core's step, other than a fetch, is in flight. */
     boolean waiting;
 
+    /** Whether only a revisit has activated the partition, and the feed has reported no change since. */
+    boolean revisited;
+
     boolean removed;
     /** The time of the activation, or of the last record or reported change. */
     long usedMs;

@@ -42,6 +42,7 @@ final class ActiveSet {
         ActivePartition known = partitions.get(name);
         if (known != null) {
             known.usedMs = nowMs;
+            known.revisited = false;
             if (known.leader != null) {
                 known.leader.refresh(known);
             }
@@ -61,7 +62,10 @@ final class ActiveSet {
             return Optional.empty();
         }
         Optional<ActivePartition> added = activate(image, link, topic, index, nowMs);
-        added.ifPresent(partition -> partition.usedMs = nowMs - MAX_IDLE_MS);
+        added.ifPresent(partition -> {
+            partition.usedMs = nowMs - MAX_IDLE_MS;
+            partition.revisited = true;
+        });
         return added;
     }
 

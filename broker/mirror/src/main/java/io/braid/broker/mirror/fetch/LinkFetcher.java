@@ -106,7 +106,8 @@ final class LinkFetcher {
             faults.update(image, link, nowMs());
         });
         String error = candidates.error().isEmpty() && !active.all().isEmpty() ? source.error() : candidates.error();
-        return ProgressReport.of(active.all(), faults, candidates, totals, error, nowMs());
+        return ProgressReport.of(
+                active.all(), faults, candidates.scanned(), candidates.currentMs(), totals, error, nowMs());
     }
 
     /** Slows down once the active set is half full, so that partitions with changes find room. */

@@ -24,7 +24,8 @@ final class ProgressReport {
     static LinkProgress of(
             Collection<ActivePartition> active,
             StoppedPartitions faults,
-            Candidates candidates,
+            boolean scanned,
+            long currentMs,
             CopyTotals totals,
             String error,
             long nowMs) {
@@ -32,11 +33,14 @@ final class ProgressReport {
         int stopped = faults.count();
         int failing = 0;
         long lagRecords = 0;
-        long unknownMs = nowMs - candidates.currentMs();
+        long unknownMs = nowMs - currentMs;
         long lagMs = unknownMs > FRESH_MS ? unknownMs : 0;
-        boolean complete = candidates.scanned();
+        boolean complete = scanned;
         for (ActivePartition partition : active) {
             PartitionFetcher core = partition.core;
+            if (partition.revisited && !core.measured() && !core.failing()) {
+                continue; // the feed still covers it, like an inactive partition
+            }
             boolean hasStopped = core.step() == PartitionFetcher.Step.STOPPED;
             long itsLagMs = hasStopped ? 0 : core.lagMs(nowMs);
             stopped += hasStopped ? 1 : 0;

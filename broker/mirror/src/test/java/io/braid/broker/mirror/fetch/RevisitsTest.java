@@ -2,6 +2,15 @@ package io.braid.broker.mirror.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.controller.Command;
+import io.braid.controller.LocalController;
+import io.braid.controller.MirrorChange;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
@@ -47,6 +56,31 @@ class RevisitsTest {
         }
 
         assertThat(visits).isEqualTo(Map.of("brief0", 6, "brief1", 6, "usual0", 2, "usual1", 2));
+    }
+
+    @Test
+    void revisitLeavesTheLagKnownUntilTheFeedReportsAChange() throws Exception {
+        LocalController controller = LocalController.withOneBroker(1, "L", "h", 1);
+        var creation = new Command.CreateTopics(
+                List.of(NewTopic.of(new Uuid(5, 5), "idle", 1, 1, Map.of())), PoolPolicy.DEFAULT, false);
+        controller.apply(
+                new Command.Mirror(LINK.id(), new MirrorChange.CreateLink("east", LINK.source(), List.of(), 0)));
+        controller.apply(new Command.Mirror(LINK.id(), new MirrorChange.CreateMirroredTopics(creation, true)));
+        ClusterImage image = controller.image();
+        TopicImage topic = image.topic("idle").orElseThrow();
+        ActiveSet active =
+                new ActiveSet(1, new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1));
+
+        assertThat(active.revisit(image, LINK, topic, 0, 0)).isPresent();
+        assertThat(progress(active).complete()).isTrue();
+        assertThat(progress(active).lagMs()).isZero();
+
+        assertThat(active.activate(image, LINK, topic, 0, 0)).isEmpty();
+        assertThat(progress(active).complete()).isFalse();
+    }
+
+    private static LinkProgress progress(ActiveSet active) {
+        return ProgressReport.of(active.all(), new StoppedPartitions(1), true, 10_000, new CopyTotals(), "", 10_000);
     }
 
     private static MetadataRecord copy(String name) {
