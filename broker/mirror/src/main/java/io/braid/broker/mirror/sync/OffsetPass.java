@@ -4,6 +4,7 @@ import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
+import io.braid.broker.peer.LinkOffsetsResponse;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.controller.MetadataVersion;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -30,6 +33,7 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private static final int OFFSET_BYTES = 100;
 
     private static final int MAX_REREADS = 10_000;
+    private static final long CONFIRM_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     record Key(String groupId, String topic, int partition) {}
 
@@ -39,6 +43,7 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     private final LocalLink local;
     private final OffsetTarget target;
     private final SourceCatalog catalog;
+    private final AbsentOffsets absent;
     private final Predicate<String> topics;
     private final boolean last;
     private final SyncNotes notes = new SyncNotes();
@@ -51,23 +56,31 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
 
     private final Map<Key, SourceOffset> batch = new LinkedHashMap<>();
 
-    /** The offsets that are ahead of the copy, or that a leader or coordinator did not accept. */
+    /** The offsets that are ahead of the copy, whose deletion is unconfirmed, or that a leader or coordinator did not accept. */
     private Map<Key, SourceOffset> deferred = new LinkedHashMap<>();
 
     private long batchBytes;
     private long deferredBytes;
     private boolean overflowed;
     private boolean unavailable;
+    private boolean confirming;
 
     /**
      * Creates a pass.
      *
      * @param last whether this is the last copy of a promotion, for which the topics have stopped growing
      */
-    OffsetPass(LocalLink local, OffsetTarget target, SourceCatalog catalog, Predicate<String> topics, boolean last) {
+    OffsetPass(
+            LocalLink local,
+            OffsetTarget target,
+            SourceCatalog catalog,
+            AbsentOffsets absent,
+            Predicate<String> topics,
+            boolean last) {
         this.local = local;
         this.target = target;
         this.catalog = catalog;
+        this.absent = absent;
         this.topics = topics;
         this.last = last;
     }
@@ -90,12 +103,30 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
         return unavailable;
     }
 
+    /** Retries the deferred offsets until no deletion waits for its confirmation. */
+    void awaitDeletions() {
+        while (confirming) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new SyncException("the link stopped before it had copied all group offsets");
+            }
+            absent.retain(this::hasDeferred);
+            LockSupport.parkNanos(CONFIRM_PAUSE_NS);
+            retry(this);
+            flush();
+        }
+    }
+
+    boolean hasDeferred(Key key) {
+        return deferred.containsKey(key);
+    }
+
     /** Queues the deferred offsets of this or an earlier pass. Offsets that arrive later replace them. */
     void retry(OffsetPass earlier) {
         Map<Key, SourceOffset> waiting = earlier.deferred;
         deferred = new LinkedHashMap<>();
         deferredBytes = 0;
         unavailable = false;
+        confirming = false;
         waiting.forEach(this::add);
         reread(List.copyOf(earlier.rereads));
     }
@@ -106,11 +137,18 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
      */
     boolean compareWithLocalGroups() {
         boolean lists = deletesOffsets();
-        if (lists && !target.list(local.id(), page -> reread(localGroups.unmatched(page, this::wantsCopy)))) {
+        if (lists && !target.list(local.id(), this::onLocalGroups)) {
             return false;
         }
         localGroups.unpositioned().forEach(note -> notes.add(lists ? note.asGap() : note));
         return true;
+    }
+
+    private void onLocalGroups(List<LinkOffsetsResponse.Group> page) {
+        reread(localGroups.unmatched(page, this::wantsCopy));
+        if (last && deferredBytes >= MAX_DEFERRED_BYTES / 2) {
+            awaitDeletions(); // no later pass would find a dropped deletion
+        }
     }
 
     private boolean wantsCopy(String name) {
@@ -179,6 +217,9 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     }
 
     private void add(Key key, SourceOffset offset) {
+        if (!offset.isAbsent()) {
+            absent.forget(key);
+        }
         deferred.remove(key);
         batch.put(key, offset);
         batchBytes += bytes(key, offset);
@@ -242,7 +283,14 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
                 return;
             }
             if (topic.isPresent() && key.partition() < topic.get().partitionCount()) {
-                offsets.add(new Copied(key, offset, topic.get()));
+                if (offset.isAbsent() && topic.get().isOrphanedCopy()) {
+                    absent.forget(key);
+                } else if (offset.isAbsent() && !absent.confirm(key)) {
+                    confirming = true;
+                    defer(key, offset);
+                } else {
+                    offsets.add(new Copied(key, offset, topic.get()));
+                }
             } else if (!last && !offset.isAbsent()) {
                 defer(key, offset);
             }

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.sync;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** Runs the rounds that copy a link's group offsets. Owned by the sync thread; blocks. */
@@ -14,6 +15,7 @@ final class OffsetSync {
 
     private final LocalLink local;
     private final OffsetTarget target;
+    private final AbsentOffsets absent;
     private SyncNotes notes = new SyncNotes();
     private SyncNotes sourceNotes = new SyncNotes();
     private boolean overflowed;
@@ -21,9 +23,10 @@ final class OffsetSync {
     /** The previous pass, or null if the next round must read everything. */
     private OffsetPass previous;
 
-    OffsetSync(LocalLink local, OffsetTarget target) {
+    OffsetSync(LocalLink local, OffsetTarget target, LongSupplier clockMs) {
         this.local = local;
         this.target = target;
+        this.absent = new AbsentOffsets(clockMs);
     }
 
     SyncNotes notes() {
@@ -44,7 +47,7 @@ final class OffsetSync {
     boolean run(SourceCatalog catalog) {
         OffsetPass earlier = previous;
         previous = null;
-        OffsetPass pass = new OffsetPass(local, target, catalog, local.in(local.image())::selects, false);
+        OffsetPass pass = new OffsetPass(local, target, catalog, absent, local.in(local.image())::selects, false);
         if (earlier != null) {
             pass.retry(earlier);
         }
@@ -70,6 +73,7 @@ final class OffsetSync {
         notes = pass.notes();
         notes.addAll(sourceNotes);
         overflowed = pass.overflowed() || !compared || (overflowed && !complete);
+        absent.retain(pass::hasDeferred);
         previous = pass;
         return complete;
     }
@@ -77,14 +81,16 @@ final class OffsetSync {
     /** Implements {@link LinkSync#finishOffsets}. */
     List<SyncNote> finish(SourceCatalog catalog, Predicate<String> topics) {
         reset(); // a catalog that reads by change now skips the changes to other topics
-        OffsetPass pass = new OffsetPass(local, target, catalog, topics.and(local.in(local.image())::selects), true);
+        OffsetPass pass =
+                new OffsetPass(local, target, catalog, absent, topics.and(local.in(local.image())::selects), true);
         catalog.offsets(true, true, pass);
         pass.flush();
         boolean compared = false;
         for (int attempt = 0; ; attempt++) {
             compared = compared || pass.compareWithLocalGroups();
             pass.flush();
-            if (compared && !pass.unavailable()) {
+            pass.awaitDeletions();
+            if (compared && !pass.unavailable() && !pass.overflowed()) {
                 pass.notes().addAll(pass.sourceNotes());
                 return pass.notes().list();
             }

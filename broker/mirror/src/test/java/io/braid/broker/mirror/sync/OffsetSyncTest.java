@@ -2,6 +2,7 @@ package io.braid.broker.mirror.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.mirror.fetch.PartitionFetcher;
 import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse.Outcome;
 import io.braid.broker.peer.CopyOffsetsResponse.Result;
@@ -29,7 +30,7 @@ class OffsetSyncTest {
     private int largestBatch;
     private List<LinkOffsetsResponse.Group> localGroups = List.of();
 
-    private final OffsetSync sync = new OffsetSync(cluster.local, new OffsetTarget() {
+    private final OffsetTarget target = new OffsetTarget() {
         @Override
         public List<Range> ranges(List<OffsetRangesRequest.Partition> partitions) {
             largestBatch = Math.max(largestBatch, partitions.size());
@@ -48,10 +49,14 @@ class OffsetSyncTest {
 
         @Override
         public boolean list(Uuid linkId, Consumer<List<LinkOffsetsResponse.Group>> pages) {
-            pages.accept(localGroups);
+            Pages.of(localGroups, 2_000).forEach(pages);
             return true;
         }
-    });
+    };
+
+    private long nowMs;
+    private long msPerClockRead;
+    private final OffsetSync sync = new OffsetSync(cluster.local, target, () -> nowMs += msPerClockRead);
 
     @BeforeEach
     void mirrorATopic() {
@@ -137,8 +142,72 @@ class OffsetSyncTest {
         cluster.topics.remove("gone");
 
         sync.run(cluster);
+        nowMs += PartitionFetcher.CONFIRM_MS;
+        sync.run(cluster);
 
         assertThat(committed).containsOnlyKeys("h");
+    }
+
+    @Test
+    void staleMetadataOfADeletedTopicDeletesNoOffsets() {
+        copyAnOffsetThatTheSourceThenLoses();
+        sync.run(cluster);
+        assertThat(committed).containsKey("g");
+
+        SourceTopic stale = cluster.topics.remove("t");
+        nowMs += PartitionFetcher.CONFIRM_MS;
+        sync.run(cluster);
+        cluster.topics.put("t", stale);
+        sync.run(cluster);
+
+        assertThat(committed).containsKey("g");
+    }
+
+    @Test
+    void orphanKeepsItsOffsetsHoweverLongTheMetadataIsStale() {
+        copyAnOffsetThatTheSourceThenLoses();
+        SourceTopic stale = cluster.topics.remove("t");
+        cluster.syncTopics();
+        cluster.topics.put("t", stale);
+
+        sync.run(cluster);
+        nowMs += PartitionFetcher.CONFIRM_MS;
+        sync.run(cluster);
+
+        assertThat(committed).containsKey("g");
+    }
+
+    @Test
+    void lastCopyWaitsUntilADeletionIsConfirmed() {
+        copyAnOffsetThatTheSourceThenLoses();
+        msPerClockRead = 1_000;
+
+        sync.finish(cluster, "t"::equals);
+
+        assertThat(committed).isEmpty();
+        assertThat(nowMs).isGreaterThan(PartitionFetcher.CONFIRM_MS);
+    }
+
+    @Test
+    void lastCopyDeletesMoreOffsetsThanItCanDefer() {
+        for (int i = 0; i < 120_000; i++) {
+            committed.put("g" + i, 700L);
+        }
+        localGroups = committed.keySet().stream()
+                .map(id -> new LinkOffsetsResponse.Group(id, false, List.of(new TopicPartition("t", 0))))
+                .toList();
+        msPerClockRead = 1_000;
+
+        sync.finish(cluster, "t"::equals);
+
+        assertThat(committed.size()).isZero();
+    }
+
+    private void copyAnOffsetThatTheSourceThenLoses() {
+        commit("g", "t", 700);
+        sync.run(cluster);
+        localGroups = List.of(new LinkOffsetsResponse.Group("g", false, List.of(new TopicPartition("t", 0))));
+        cluster.offsets.clear();
     }
 
     @Test
