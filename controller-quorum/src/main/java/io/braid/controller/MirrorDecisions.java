@@ -256,12 +256,20 @@ final class MirrorDecisions {
         delete.topicIds().stream()
                 .distinct()
                 .flatMap(id -> image.topic(id).stream())
-                .filter(topic -> link.mirrors(topic) && topic.isOrphanedCopy() && isCopying(link, topic.name()))
+                .filter(topic -> link.mirrors(topic) && topic.isOrphanedCopy() && mayDelete(link, topic.name()))
                 .forEach(topic -> records.add(new MetadataRecord.TopicDeleted(topic.id())));
         if (delete.nextGeneration()) {
             records.add(new MirrorLinkChanged(link.nextGeneration()));
         }
         return new Decision(records, CommandResult.done(0));
+    }
+
+    /** An unforced promotion cannot finish with an orphan, so it also allows deletions while its topics are stopped. */
+    private static boolean mayDelete(MirrorLink link, String topic) {
+        return isCopying(link, topic)
+                || link.promotionOf(topic)
+                        .filter(promotion -> promotion.phase() == Promotion.Phase.FENCING && !promotion.forced())
+                        .isPresent();
     }
 
     private static Decision setFaults(MirrorLink link, MirrorChange.SetFaults set, ClusterImage image) {

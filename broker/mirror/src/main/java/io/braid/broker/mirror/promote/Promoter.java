@@ -6,6 +6,7 @@ import static io.braid.broker.mirror.promote.Stages.RETRY_MS;
 
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
+import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
 import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
@@ -17,7 +18,9 @@ import io.braid.image.Promotion;
 import io.braid.image.Promotion.Phase;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -42,6 +45,12 @@ public final class Promoter {
     /** How long a forced promotion waits for the last topics or offsets of a source that responds. */
     private static final long LAST_SYNC_MS = 60_000;
 
+    /** How long a comparison waits for the link to delete the empty copies of deleted topics. */
+    private static final long DELETION_MS = 2_000;
+    /** A check that finds a gap is followed by a pause of this many times its duration, to spare the source. */
+    private static final int IDLE_RATIO = 4;
+
+    private static final long MAX_PAUSE_MS = 60_000;
     private static final int PAGE_SIZE = 2_000;
     private static final String IF_LOST = "; if the source is lost, promote with --force";
 
@@ -104,6 +113,7 @@ public final class Promoter {
         promotion = current.get();
         selection.follow(image, link, promotion);
         if (promotion.step() != step) {
+            stages.cancelDelay();
             plan();
         }
         stages.run(image.version(), timeMs);
@@ -229,6 +239,7 @@ public final class Promoter {
             CompletableFuture<List<SyncNote>> call,
             Predicate<SyncNote> concerns,
             Consumer<List<SyncNote>> done) {
+        long startMs = stages.nowMs();
         stages.show(activity);
         stages.await(
                 call,
@@ -245,7 +256,7 @@ public final class Promoter {
                                 activity + ": " + gaps.get(0).text()
                                         + (gaps.size() > 1 ? " (and " + (gaps.size() - 1) + " more)" : "")
                                         + "; to go without, wait for zero lag and promote with --force",
-                                BACKOFF_MS);
+                                Math.max(BACKOFF_MS, Math.min(MAX_PAUSE_MS, IDLE_RATIO * (stages.nowMs() - startMs))));
                     }
                 },
                 error -> onObstacle(activity + ": " + error + IF_LOST, BACKOFF_MS));
@@ -297,23 +308,64 @@ public final class Promoter {
                 false,
                 (page, copies) -> stages.await(
                         calls.sourceEnds(page, copies),
-                        ends -> {
-                            Differences found = new Differences();
-                            for (int i = 0; i < page.size(); i++) {
-                                found.add(page.get(i), copies.get(i), ends.get(i));
-                            }
-                            if (found.obstacle().isEmpty()) {
-                                stages.show("comparing the copies with the source");
-                                cursor = PartitionCursor.after(page);
-                            } else if (promotion.phase() == Phase.FENCING
-                                    && found.firstLagging().isPresent()) {
-                                producer = found.firstLagging().map(LiveProducer::new);
-                                onObstacle(producer.orElseThrow().obstacle(), RETRY_MS);
-                            } else {
-                                onObstacle(found.obstacle(), RETRY_MS);
-                            }
-                        },
+                        ends -> onEnds(page, copies, ends),
                         error -> onObstacle(error + IF_LOST, RETRY_MS)));
+    }
+
+    private void onEnds(List<Partition> page, List<CopyEnd> copies, List<SourceEnd> ends) {
+        Differences found = new Differences();
+        Map<Partition, CopyEnd> orphans = new LinkedHashMap<>();
+        for (int i = 0; i < page.size(); i++) {
+            if (ends.get(i).equals(SourceEnd.MISSING)) {
+                orphans.put(page.get(i), copies.get(i));
+            } else {
+                found.add(page.get(i), copies.get(i), ends.get(i));
+            }
+        }
+        boolean stopped = promotion.phase() == Phase.FENCING;
+        if (stopped && found.firstLagging().isPresent()) {
+            producer = found.firstLagging().map(LiveProducer::new);
+            onObstacle(producer.orElseThrow().obstacle(), RETRY_MS);
+        } else if (!found.obstacle().isEmpty()) {
+            onObstacle(obstacleWith(orphans, found), RETRY_MS);
+        } else if (stopped && !orphans.isEmpty()) {
+            stages.prepend(List.of(this::checkTopics, () -> {
+                stages.next();
+                awaitDeletion(orphans, page, stages.nowMs() + DELETION_MS);
+            }));
+        } else {
+            awaitDeletion(orphans, page, stages.nowMs() + DELETION_MS);
+        }
+    }
+
+    /**
+     * Continues after a page once the link has deleted its orphans, as it does if they are empty. Repeating the page instead would
+     * never end while the source keeps deleting topics.
+     */
+    private void awaitDeletion(Map<Partition, CopyEnd> orphans, List<Partition> page, long deadlineMs) {
+        String obstacle = obstacleWith(orphans, new Differences());
+        if (obstacle.isEmpty()) {
+            stages.show("comparing the copies with the source");
+            cursor = PartitionCursor.after(page);
+        } else if (stages.nowMs() >= deadlineMs) {
+            onObstacle(obstacle, RETRY_MS);
+        } else {
+            stages.retry(stages.waitingFor(), RETRY_MS);
+            stages.prepend(List.of(() -> {
+                stages.next();
+                awaitDeletion(orphans, page, deadlineMs);
+            }));
+        }
+    }
+
+    /** Adds the orphans that still exist to the differences, and returns the most serious obstacle, or "". */
+    private String obstacleWith(Map<Partition, CopyEnd> orphans, Differences found) {
+        orphans.forEach((partition, copy) -> {
+            if (image.topic(partition.topic().id()).filter(selection::owns).isPresent()) {
+                found.add(partition, copy, SourceEnd.MISSING);
+            }
+        });
+        return found.obstacle();
     }
 
     /** Repeats the stage after a delay, or returns stopped topics to copying. */

@@ -96,6 +96,10 @@ final class Stages {
         notBeforeMs = nowMs + delayMs;
     }
 
+    void cancelDelay() {
+        notBeforeMs = Long.MIN_VALUE;
+    }
+
     void next() {
         remaining.remove();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.mirror.source.CopyFault;
 import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -21,6 +22,7 @@ import io.braid.image.MirrorState;
 import io.braid.image.Promotion;
 import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
 import io.braid.image.TopicScope;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,6 +53,10 @@ class PromoterTest implements PromotionCalls {
     private List<SyncNote> groupGaps = List.of();
     /** The changes that the source's feed reports; empty for a source without one. */
     private Optional<List<TopicPartition>> changes = Optional.empty();
+
+    private Runnable onDiscovery = () -> {};
+    private CompletableFuture<Void> offsetPass = completedFuture(null);
+    private int offsetPasses;
 
     private long copyEnd = 10;
     /** The number of times that the offsets were copied while the topics were stopped. */
@@ -186,6 +192,61 @@ class PromoterTest implements PromotionCalls {
         run(promote(TopicScope.prefix("a"), true));
         assertThat(link().promotions().get(0).report()).containsExactly("group g: skipped");
         assertThat(topic("b").acceptsCopies()).isTrue();
+    }
+
+    @Test
+    void continualDeletionsOfEmptyTopicsDoNotRestartThePromotion() {
+        for (int i = 0; i < 10; i++) {
+            copy("empty" + i, 1);
+        }
+        onDiscovery = () -> {
+            if (link().hasStopped(topic("a"))) {
+                deleteOrphan("empty" + (sourceEnds.size() - 1));
+                sourceEnds.put("empty" + sourceEnds.size() + "-0", -1L);
+            }
+        };
+
+        run(promote(TopicScope.ALL, false));
+
+        assertThat(link().finished()).isTrue();
+        assertThat(link().promotions().get(0).step()).as("one step per phase").isEqualTo(3);
+        assertThat(controller.image().topic("empty0")).isEmpty();
+    }
+
+    @Test
+    void deletedTopicWhoseCopyRemainsReturnsTheOthersToCopying() {
+        whenStopped = () -> sourceEnds.put("b-0", -1L);
+        Promoter promoter = promote(TopicScope.ALL, false);
+
+        run(promoter);
+
+        assertThat(promoter.waitingFor()).contains("b-0 cannot catch up");
+        assertThat(topic("a").acceptsCopies()).isTrue();
+    }
+
+    private void deleteOrphan(String name) {
+        controller.image().topic(name).ifPresent(copy -> {
+            apply(new MirrorChange.SetFaults(List.of(new MirrorChange.PartitionFault(
+                    copy.id(), TopicMirror.Fault.ALL_PARTITIONS, CopyFault.DELETED.label()))));
+            apply(new MirrorChange.DeleteOrphans(List.of(copy.id()), false));
+        });
+    }
+
+    @Test
+    void slowPassThatFindsAGapDelaysTheNextPassButNotAForcedPromotion() {
+        groupGaps = List.of(new SyncNote(SyncNote.Kind.GROUP, "g", "skipped", "").asGap());
+        offsetPass = new CompletableFuture<>();
+        Promoter promoter = promote(TopicScope.ALL, false);
+        promoter.poll(controller.image(), 0);
+        offsetPass.complete(null);
+        promoter.poll(controller.image(), 10_000);
+
+        promoter.poll(controller.image(), 49_000);
+        assertThat(offsetPasses).isOne();
+
+        apply(new MirrorChange.Promote(TopicScope.ALL, true));
+        promoter.poll(controller.image(), 49_000);
+        assertThat(link().promotions().get(0).phase()).isEqualTo(Promotion.Phase.FENCING);
     }
 
     @Test
@@ -337,6 +398,7 @@ class PromoterTest implements PromotionCalls {
 
     @Override
     public CompletableFuture<List<SyncNote>> discover() {
+        onDiscovery.run();
         return completedFuture(topicGaps);
     }
 
@@ -378,7 +440,8 @@ class PromoterTest implements PromotionCalls {
     @Override
     public CompletableFuture<List<SyncNote>> finishOffsets(Predicate<String> topics) {
         offsetSyncs += topic("a").acceptsCopies() ? 0 : 1;
-        return sourceLost ? new CompletableFuture<>() : completedFuture(groupGaps);
+        offsetPasses++;
+        return sourceLost ? new CompletableFuture<>() : offsetPass.thenApply(done -> groupGaps);
     }
 
     @Override

@@ -99,4 +99,13 @@ class OrphansTest {
 
         assertThat(cluster.topic(TOPIC)).isEqualTo(copy);
     }
+
+    @Test
+    void emptyCopyIsDeletedDuringTheQuietPeriodOfAPromotion() {
+        cluster.range = EMPTY;
+        cluster.stop(TOPIC);
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(cluster.image().topic(TOPIC)).isEmpty();
+    }
 }
