@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import io.braid.log.archive.LogArchive;
+import io.braid.log.catalog.OpenArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
@@ -241,8 +242,20 @@ public final class SharedLog implements AutoCloseable {
      * it appended itself.
      */
     public LogSnapshot snapshot() {
+        return snapshot(archive.forCopy());
+    }
+
+    private LogSnapshot snapshot(OpenArchive objects) {
         return new LogSnapshot(
-                context.files(), pins, segments, manifest.current(), archive.forCopy(), nextLsn(), applier.commitLsn());
+                context.files(), pins, segments, manifest.current(), objects, nextLsn(), applier.commitLsn());
+    }
+
+    /**
+     * Like {@link #snapshot()}, for a follower whose predecessor will be deleted. It omits a local copy only if the stored
+     * one is verified. Returns empty during that verification, and the caller tries again later.
+     */
+    public Optional<LogSnapshot> snapshotForMove() {
+        return archive.forMove().map(objects -> snapshot(objects).includeLastCopies());
     }
 
     /** Returns a snapshot of the segments, indexes and tables. */

@@ -157,6 +157,26 @@ class ArchiveRepairTest {
                 .isEqualTo(catalog);
     }
 
+    @ParameterizedTest
+    @CsvSource({"missing, false", "start, false", "missing, true", "start, true"})
+    void shardMoveKeepsTheLastCopyOfAnObjectWithUnnoticedDamage(String how, boolean keptBlocks) throws IOException {
+        archive(TIERED, 15);
+        if (keptBlocks) {
+            shard.policy = ArchivedShard.POLICY;
+            shard.settle();
+            shard.policy = KEEP_ALL;
+            shard.settle();
+        }
+        damage(keys(".segment").get(0), how);
+        shard.store.inject((operation, key) -> operation == StoreOperation.PUT ? Fault.DENIED : Fault.NONE);
+
+        follower.takeOver();
+        records.checkAll();
+        shard.store.inject(Fault.NONE);
+        follower.log().archive().checkNow(true);
+        assertIntact();
+    }
+
     @Test
     void replicasRefillAnEmptyStore() throws IOException {
         for (int i = 0; i < 10; i++) {

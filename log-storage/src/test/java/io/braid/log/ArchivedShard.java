@@ -319,7 +319,23 @@ final class ArchivedShard implements AutoCloseable {
         /** Replaces the log with a copy of the leader's, and returns the size of that copy. */
         long replace() throws IOException {
             commit();
-            try (LogSnapshot snapshot = leader.log().snapshot();
+            return install(leader.log().snapshot());
+        }
+
+        /** Copies the leader's log as the target of a shard move, and then becomes the only replica. */
+        void takeOver() throws IOException {
+            Optional<LogSnapshot> snapshot = leader.log().snapshotForMove();
+            if (snapshot.isEmpty()) {
+                settle(0);
+                snapshot = leader.log().snapshotForMove();
+            }
+            install(snapshot.orElseThrow());
+            replicas.remove(this);
+            electUncleanly(this);
+        }
+
+        private long install(LogSnapshot snapshot) throws IOException {
+            try (snapshot;
                     SnapshotInstall install = files.directory.install(0, snapshot.manifest())) {
                 SnapshotCopy.all(snapshot, install);
                 log().close();

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.archive.fence.FencedStore;
+import io.braid.broker.archive.point.PointPins;
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
@@ -56,6 +57,7 @@ final class ArchiveRole implements AutoCloseable {
                 () -> scratch,
                 () -> clusterId,
                 monotonicMs);
+        storage.pins(new PointPins());
     }
 
     /**

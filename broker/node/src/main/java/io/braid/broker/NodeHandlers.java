@@ -17,6 +17,7 @@ import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.authentication.SaslHandlers;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -379,6 +380,7 @@ final class NodeHandlers implements AutoCloseable {
         backups = new Backups(new Backups.Node(
                 config.node().nodeId(),
                 config.remoteStorage(),
+                config.values().get(RemoteStorageKeys.CHECK_INTERVAL_MS),
                 archive.fenced().map(store -> store),
                 metadata,
                 shards,

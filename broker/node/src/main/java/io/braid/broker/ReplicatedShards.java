@@ -11,9 +11,11 @@ import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.log.SharedLog;
+import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,15 +56,18 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     }
 
     @Override
-    public void snapshot(int shardId, SnapshotSource.SnapshotCallback found) {
-        if (!shards.inspect(shardId, log -> snapshot(log, found))) {
+    public void snapshot(int shardId, boolean forMove, SnapshotSource.SnapshotCallback found) {
+        if (!shards.inspect(shardId, log -> snapshot(log, forMove, found))) {
             found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not host the shard");
         }
     }
 
-    private static void snapshot(SharedLog log, SnapshotSource.SnapshotCallback found) {
+    private static void snapshot(SharedLog log, boolean forMove, SnapshotSource.SnapshotCallback found) {
         try {
-            found.found(log.snapshot());
+            Optional<LogSnapshot> snapshot = forMove ? log.snapshotForMove() : Optional.of(log.snapshot());
+            snapshot.ifPresentOrElse(
+                    found::found,
+                    () -> found.failed(Errors.OFFSET_NOT_AVAILABLE, "the leader is verifying the shard's archive"));
         } catch (RuntimeException e) {
             found.failed(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
         }

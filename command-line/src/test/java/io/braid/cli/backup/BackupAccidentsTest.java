@@ -8,13 +8,16 @@ import static io.braid.cli.backup.BackupSupport.read;
 import static io.braid.cli.backup.BackupSupport.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.RetentionPause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +47,10 @@ class BackupAccidentsTest {
             producer.send(record("t", 0, value)).get();
         }
         braid(node, "storage upload");
+    }
+
+    private static CommandLineRun status(TestNode node) {
+        return CommandLineRun.of("storage", "status", "--bootstrap", node.bootstrap());
     }
 
     private static CommandLineRun health(TestNode node) {
@@ -82,6 +89,104 @@ class BackupAccidentsTest {
         }
         try (TestNode restored = start("restored")) {
             assertThat(read(restored, "t", 0)).isEqualTo(Map.of(0L, "kept"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pointIsHeldIfAPartitionMovedIntoTheLostShardAfterIt(boolean targetWasWritten) throws Exception {
+        String point;
+        int target;
+        try (TestNode node = start("node", "shards.per.pool", "2");
+                var producer = node.producer()) {
+            braid(node, "topics create t --partitions 1");
+            producer.send(record("t", 0, "kept")).get();
+            if (targetWasWritten) {
+                braid(node, "topics create deleted --partitions 2");
+                producer.send(record("deleted", 0, "")).get();
+                producer.send(record("deleted", 1, "")).get();
+                braid(node, "topics delete deleted");
+            }
+            point = BackupSupport.create(node);
+            TestMoves moves = new TestMoves(node);
+            moves.move("t", 0);
+            target = moves.image().topic("t").orElseThrow().shardOf(0);
+            braid(node, "storage upload");
+        }
+        try (TestNode node = start("node", "shards.per.pool", "2")) {
+            assertThat(failure("shards restore " + target + " --bootstrap " + node.bootstrap()))
+                    .contains("no restore point has records");
+        }
+        Utils.delete(dir.resolve("node/shards/" + target).toFile());
+
+        try (TestNode node = start("node", "shards.per.pool", "2")) {
+            WAIT.until(() -> braid(node, "backup list").contains("holds=lost-after-" + point));
+            braid(node, "shards restore " + target);
+            assertThat(read(node, "t", 0)).isEqualTo(Map.of(0L, "kept"));
+        }
+    }
+
+    @Test
+    void olderPointSurvivesTheLossOfItsPinsAndReportsOtherLostObjects() throws Exception {
+        try (TestNode node = start(
+                "node",
+                "shards.per.pool",
+                "1",
+                "remote.storage.delete.grace.ms",
+                "2000",
+                "remote.storage.check.interval.ms",
+                "100",
+                "log.retention.check.interval.ms",
+                "100")) {
+            braid(node, "topics create t --partitions 1");
+            archive(node, "only in the older point");
+            String older = BackupSupport.create(node);
+            Path segment = objects(store, ".segment").get(0);
+            List<Path> pins = objects(store, "/pins/" + older);
+            for (Path pin : pins) {
+                Files.delete(pin);
+            }
+            List<Path> pinned = objects(store, ".segment");
+            archive(node, "in no point");
+            List<Path> unpinned = objects(store, ".segment");
+            unpinned.removeAll(pinned);
+            braid(node, "topics delete t");
+            WAIT.until(() -> unpinned.stream().noneMatch(Files::exists));
+            braid(node, "backup verify " + older);
+            assertThat(pins).isNotEmpty().allMatch(Files::exists);
+
+            BackupSupport.create(node);
+            for (Path object :
+                    List.of(segment, objects(store, older + "/shard-").get(0))) {
+                Path away = Files.move(object, dir.resolve("away"));
+                assertThat(WAIT.until(() -> status(node), run -> (run.out() + run.err()).contains("verify " + older))
+                                .code())
+                        .isOne();
+                WAIT.until(
+                        () -> health(node), run -> run.code() == 1 && run.out().contains("point is damaged"));
+                Files.move(away, object);
+                WAIT.until(() -> status(node), run -> run.code() == 0);
+            }
+        }
+    }
+
+    @Test
+    void bareMountPointStaysEmpty() throws Exception {
+        try (TestNode node = start("node")) {
+            braid(node, "topics create t --partitions 1");
+            archive(node, "one");
+        }
+        Path unmounted = Files.move(store, dir.resolve("unmounted"));
+        Files.createDirectory(store);
+
+        try (TestNode node = start("node")) {
+            WAIT.until(
+                    () -> status(node),
+                    run -> run.code() == 1 && (run.out() + run.err()).contains("mount its file system"));
+            Files.delete(store);
+            Files.move(unmounted, store);
+            archive(node, "two");
+            assertThat(read(node, "t", 0).values()).containsExactly("one", "two");
         }
     }
 

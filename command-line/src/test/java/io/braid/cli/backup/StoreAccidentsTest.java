@@ -164,6 +164,7 @@ class StoreAccidentsTest {
             case EMPTY_BUCKET -> {
                 Files.move(store, dir.resolve("emptied"));
                 Files.createDirectory(store);
+                braid(node, "storage adopt --yes");
             }
             case OUTAGE -> {
                 Files.move(store, dir.resolve("unmounted"));

@@ -121,6 +121,7 @@ class StorageCommandsTest {
             Files.move(dir.resolve("store"), dir.resolve("emptied"));
             Files.createDirectory(dir.resolve("store"));
             cluster.start(leader);
+            WAIT.until(() -> run(node, "storage adopt --yes"), adopted -> adopted.code() == 0);
 
             WAIT.until(() -> run(node, "storage status --verify"), status -> status.code() == 0);
             try (Stream<Path> old = Files.walk(dir.resolve("emptied"))) {

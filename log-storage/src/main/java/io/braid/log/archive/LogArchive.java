@@ -37,6 +37,7 @@ public final class LogArchive {
     private final LocalCopies copies;
     private final CatalogFollower follower;
     private final Checks checks;
+    private final MoveChecks moveChecks;
     /** The least recently started job comes first. */
     private final List<ArchiveJob> jobs;
 
@@ -55,7 +56,8 @@ public final class LogArchive {
         this.follower = new CatalogFollower(replica, copies);
         Repairs repairs = new Repairs(replica, follower, this::leadership);
         this.checks = new Checks(replica, follower, repairs, this::leadership);
-        this.jobs = new ArrayList<>(List.of(replica, follower, copies, checks, repairs));
+        this.moveChecks = new MoveChecks(replica);
+        this.jobs = new ArrayList<>(List.of(replica, follower, copies, checks, repairs, moveChecks));
         log.requestCheckpoint(recovered.catalog().endLsn());
     }
 
@@ -261,6 +263,11 @@ public final class LogArchive {
     public OpenArchive forCopy() {
         OpenArchive open = replica.open();
         return open.advancedTo(open.intactBoundaryUpTo(log.replaceableLsn(), log.segments()), log.segments());
+    }
+
+    /** Returns the archive with this replica's own frontier, or empty until {@link MoveChecks} has finished. */
+    public Optional<OpenArchive> forMove() {
+        return moveChecks.request() ? Optional.of(replica.open()) : Optional.empty();
     }
 
     /** Returns the size of the objects' local indexes and kept blocks. */

@@ -68,6 +68,7 @@ final class Sweeps extends ArchiveJob {
             return () -> publisher::repeat;
         }
         return () -> {
+            publisher.replica.remote().repairPins(publisher.replica.keys());
             sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog(), lastCopies);
             return unlisted::clear;
         };

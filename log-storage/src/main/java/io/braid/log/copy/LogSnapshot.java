@@ -6,6 +6,7 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogFiles;
+import io.braid.log.remote.RemoteObject;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
@@ -57,6 +58,7 @@ public final class LogSnapshot implements AutoCloseable {
     private final List<Path> copies = new ArrayList<>();
 
     private final Map<String, Source> sources = new LinkedHashMap<>();
+    private List<Path> keptBlocks = List.of();
     private SnapshotManifest manifest;
     private boolean closed;
 
@@ -92,6 +94,16 @@ public final class LogSnapshot implements AutoCloseable {
                 lengths.add(segment.endPosition());
             }
         }
+    }
+
+    /** Adds the kept blocks of damaged objects, which may be last copies. Call this before {@link #manifest}. */
+    public synchronized LogSnapshot includeLastCopies() {
+        keptBlocks = archive.damaged().stream()
+                .map(archive::object)
+                .filter(object -> !object.keptBlocks().isEmpty())
+                .map(RemoteObject::blocksFile)
+                .toList();
+        return this;
     }
 
     /** Returns the catalog whose objects the files depend on, if the log has an archive. */
@@ -178,6 +190,9 @@ public final class LogSnapshot implements AutoCloseable {
         for (CatalogEntry entry : archive.catalog().entries()) {
             Path index = archive.object(entry).indexFile();
             found.add(file(index, entry.object().tailBytes(), entry.object().tailCrc(), fileSource(index)));
+        }
+        for (Path blocks : keptBlocks) {
+            found.add(file(blocks));
         }
     }
 

@@ -68,6 +68,18 @@ public final class ObjectHealth {
         object.download(blocks, IGNORED);
     }
 
+    /** Downloads the blocks that the replica keeps, and updates the damage if one is missing or corrupt. */
+    public void verifyKeptBlocks() throws IOException {
+        try {
+            object.download(object.keptBlocks(), IGNORED);
+        } catch (StoreException e) {
+            if (!e.concernsOneObject()) {
+                throw e;
+            }
+            verify();
+        }
+    }
+
     /** Downloads the entire object and updates its damage, unless a block that was corrupt before still is. */
     public void verify() throws IOException {
         try {

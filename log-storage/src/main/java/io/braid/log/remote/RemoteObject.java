@@ -47,7 +47,7 @@ public final class RemoteObject implements SegmentStore {
         return shard.file(stored.name(), ".idx");
     }
 
-    private Path blocksFile() {
+    public Path blocksFile() {
         return shard.file(stored.name(), ".blocks");
     }
 

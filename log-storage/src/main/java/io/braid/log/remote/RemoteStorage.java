@@ -43,9 +43,16 @@ public final class RemoteStorage implements AutoCloseable {
     private final ExecutorService requests = threads("braid-store", REQUEST_THREADS);
     private final ExecutorService jobs = threads("braid-archive", UPLOADS + OTHER_JOBS);
     private final AtomicLong checksReservedUntilMs = new AtomicLong(Long.MIN_VALUE);
+    private volatile Pins pins = (any, keys) -> {};
     private volatile boolean writable;
     private boolean scratchReady;
     private boolean closed;
+
+    /** The owner of the pins of restore points. */
+    public interface Pins {
+        /** Recreates a shard's lost pins. Blocks. */
+        void repair(ObjectStore store, ShardKeys keys) throws StoreException;
+    }
 
     /** A call to the store. */
     interface Request {
@@ -94,6 +101,16 @@ public final class RemoteStorage implements AutoCloseable {
 
     public RemoteSettings settings() {
         return settings;
+    }
+
+    /** Must be called before any log is opened. */
+    public void pins(Pins owner) {
+        pins = owner;
+    }
+
+    /** Must precede each sweep. Blocks. */
+    public void repairPins(ShardKeys keys) throws StoreException {
+        pins.repair(store(), keys);
     }
 
     public BlockCache cache() {

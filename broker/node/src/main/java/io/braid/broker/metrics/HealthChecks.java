@@ -391,7 +391,7 @@ public final class HealthChecks {
                 report(
                         Alert.OBJECT_STORE_FENCED,
                         broker,
-                        "uploads and backups have stopped, because the store may belong to another copy of the cluster",
+                        "uploads and backups have stopped, because the store may be unmounted or belong to another copy of the cluster",
                         action);
             }
             double damaged = meters.sum(Metric.ARCHIVE_DAMAGED_OBJECTS) + meters.sum(Metric.ARCHIVE_STRANDED_OBJECTS);
@@ -430,7 +430,7 @@ public final class HealthChecks {
                 report(
                         Alert.BACKUP_FAILS,
                         broker,
-                        "the last restore point has failed or is damaged, or a held point is damaged",
+                        "the last restore point has failed, or a restore point is damaged",
                         "find the cause with braid storage status");
             }
             if (meters.sum(Metric.BACKUP_LOSS_HOLDS) > 0) {

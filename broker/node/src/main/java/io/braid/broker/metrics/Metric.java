@@ -638,7 +638,7 @@ enum Metric {
             "braid.backup.failing",
             Kind.GAUGE,
             "",
-            "1 if the last attempt to create a restore point failed, or the newest or a held point is damaged. 0 unless this broker schedules backups."),
+            "1 if the last attempt to create a restore point failed, or a restore point is damaged. 0 unless this broker schedules backups."),
     BACKUP_LOSS_HOLDS(
             "braid.backup.loss.holds",
             Kind.GAUGE,

@@ -8,10 +8,19 @@ import static io.braid.broker.node.TieredTopics.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.NodeInternals;
+import io.braid.controller.Command;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +87,50 @@ class ArchivedClusterTest {
                             .partitionsToOffsetAndMetadata()
                             .get())
                     .isEqualTo(COMMITTED);
+        }
+    }
+
+    @Test
+    void movedShardKeepsLocalRecordsWhoseObjectsAreCorrupt(@TempDir Path directory) throws Exception {
+        Path store = directory.resolve("store");
+        try (var cluster = TestCluster.inThisJvm(directory, 2, TieredTopics.settings(store))) {
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1).configs(TIERED)))
+                    .all()
+                    .get();
+            cluster.awaitInSync(TOPIC, 1);
+            int source = cluster.leader(TOPIC);
+            int target = 3 - source;
+            archive(cluster, 0, 1);
+            cluster.admin()
+                    .incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.TOPIC, TOPIC),
+                            List.of(new AlterConfigOp(
+                                    new ConfigEntry("local.retention.ms", "-2"), AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            Waits.await("the replica keeps the block")
+                    .until(() -> TieredTopics.files(cluster.data(source).toFile())
+                            .anyMatch(file -> file.getName().endsWith(".blocks")));
+            for (File object : TieredTopics.files(store.toFile())
+                    .filter(file -> file.getName().endsWith(".segment"))
+                    .toList()) {
+                Files.write(object.toPath(), new byte[100], StandardOpenOption.WRITE);
+            }
+
+            int shard = new TestMoves(cluster.node(source))
+                    .relocation(TOPIC, 0)
+                    .home()
+                    .shardId();
+            NodeInternals.submit(
+                    cluster.node(source).node(),
+                    new Command.MoveShards(List.of(new Command.ShardMove(shard, List.of(target)))));
+            cluster.await(
+                    TOPIC,
+                    partition -> partition.replicas().size() == 1
+                            && partition.replicas().get(0).id() == target);
+
+            assertThat(read(cluster.node(target), TOPIC)).containsExactly(0);
         }
     }
 

@@ -181,7 +181,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
                 context.reply(ReplicaSnapshotResponse.failed(
                         Errors.NOT_LEADER_OR_FOLLOWER, "the shard has a different leader or leader epoch"));
             } else {
-                snapshots.open(context);
+                snapshots.open(context, shard.get());
             }
         });
     }

@@ -202,6 +202,10 @@ final class SnapshotCopier implements AutoCloseable {
                         new ReplicaSnapshotRequest(follower, job.shardId(), job.leaderEpoch()),
                         MANIFEST_TIMEOUT),
                 MANIFEST_TIMEOUT);
+        if (snapshot.error() == Errors.OFFSET_NOT_AVAILABLE) {
+            LOG.debug("event=replica_copy_deferred shard={} reason=\"{}\"", job.shardId(), snapshot.message());
+            return false;
+        }
         check(snapshot.error(), snapshot.message());
         if (snapshot.manifest().bytes() <= SMALL_COPY_BYTES) {
             endTurn();

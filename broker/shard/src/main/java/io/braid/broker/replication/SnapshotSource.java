@@ -4,6 +4,7 @@ import io.braid.broker.peer.ReplicaSnapshotChunkRequest;
 import io.braid.broker.peer.ReplicaSnapshotChunkResponse;
 import io.braid.broker.peer.ReplicaSnapshotRequest;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
+import io.braid.image.ShardImage;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.protocol.network.RequestContext;
@@ -11,6 +12,7 @@ import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,9 +41,10 @@ public final class SnapshotSource implements AutoCloseable {
         /**
          * Takes a snapshot asynchronously.
          *
+         * @param forMove whether the copy replaces a replica that has records
          * @param found receives the snapshot or the failure, on any thread
          */
-        void snapshot(int shardId, SnapshotCallback found);
+        void snapshot(int shardId, boolean forMove, SnapshotCallback found);
     }
 
     /** Receives the result of a snapshot request. */
@@ -77,10 +80,11 @@ public final class SnapshotSource implements AutoCloseable {
     }
 
     /** Pins a shard's files and lists them. The follower has already been validated. */
-    void open(RequestContext context) {
+    void open(RequestContext context, ShardImage shard) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         int brokerId = request.follower().brokerId();
-        logs.snapshot(request.shardId(), new SnapshotCallback() {
+        boolean forMove = !Collections.disjoint(shard.removing(), shard.isr());
+        logs.snapshot(request.shardId(), forMove, new SnapshotCallback() {
             @Override
             public void found(LogSnapshot snapshot) {
                 read(context, () -> opened(brokerId, request.shardId(), snapshot), ReplicaSnapshotResponse::failed);

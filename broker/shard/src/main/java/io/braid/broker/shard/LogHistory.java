@@ -47,6 +47,11 @@ public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epo
         return endLsn > 0 && epochAt(0) <= epoch;
     }
 
+    /** Returns whether the log has the entries that a leader of an epoch had committed below an LSN. */
+    public boolean hasCommitted(int epoch, long lsn) {
+        return existedIn(epoch) && endLsn >= lsn && epochAt(lsn - 1) <= epoch;
+    }
+
     /** Returns -1 for an expired entry whose epoch the log has forgotten in a rebuild. */
     private int epochAt(long lsn) {
         return epochs.stream()

@@ -61,7 +61,7 @@ class ReplicationLinkTest {
         handler = new ReplicationHandler(
                 LEADER,
                 leader,
-                (shard, found) -> {},
+                (shard, forMove, found) -> {},
                 (broker, partitions) -> CompletableFuture.completedFuture(partitions.stream()
                         .map(of -> new PartitionEnd(100L + of.partition(), of.committed()))
                         .toList()),

@@ -103,6 +103,7 @@ final class BackupSchedule {
                         .map(id -> "the newest restore point is damaged; run braid backup verify")
                         .findFirst()
                         .or(this::damagedHold)
+                        .or(this::damagedOlderPoint)
                         .orElse("");
         return new BackupStatus(
                 scheduling,
@@ -118,6 +119,13 @@ final class BackupSchedule {
         return index.holds().stream()
                 .filter(hold -> index.has(hold.point().damagedKey()))
                 .map(hold -> "a held restore point is damaged; run braid backup verify " + hold.name())
+                .findFirst();
+    }
+
+    private Optional<String> damagedOlderPoint() {
+        return index.points().stream()
+                .filter(id -> index.has(id.damagedKey()))
+                .map(id -> "an older restore point is damaged; run braid backup verify " + id.name())
                 .findFirst();
     }
 }

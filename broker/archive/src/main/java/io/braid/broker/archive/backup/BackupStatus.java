@@ -11,7 +11,7 @@ import java.util.List;
  * @param lastFailureMs the time of this broker's last failure to create or expire a point, or -1
  * @param failure the reason for that failure, or "" if the operation has succeeded since
  * @param points the number of restore points
- * @param failing whether the last attempt has failed, or the newest point is damaged
+ * @param failing whether the last attempt has failed, or a point is damaged
  */
 public record BackupStatus(
         boolean scheduling,

@@ -69,6 +69,7 @@ public final class Backups implements AutoCloseable {
     public record Node(
             int nodeId,
             RemoteStorageSettings settings,
+            long checkIntervalMs,
             Optional<ObjectStore> store,
             MetadataSource metadata,
             Shards shards,
@@ -82,6 +83,8 @@ public final class Backups implements AutoCloseable {
     private final ExecutorService lister = thread("braid-backup-list");
     private final ExecutorService verifier = thread("braid-backup-verify");
     private final AtomicBoolean maintaining = new AtomicBoolean();
+    private final PointChecks checks = new PointChecks();
+    private final AtomicBoolean checking = new AtomicBoolean();
 
     public Backups(Node node) {
         this.node = node;
@@ -163,6 +166,7 @@ public final class Backups implements AutoCloseable {
     public void schedule(Scheduler scheduler) {
         if (node.store().isPresent()) {
             scheduler.every(TICK_MS, this::tick);
+            scheduler.every(node.checkIntervalMs(), () -> startOnce(checking, verifier, this::checkPoints));
         }
     }
 
@@ -193,12 +197,35 @@ public final class Backups implements AutoCloseable {
         participant.discardAbandoned();
         long nowMs = System.currentTimeMillis();
         boolean due = schedule.isExpiryDue(leaderEpochs(node.metadata().image()), nowMs) || schedule.isPointDue(nowMs);
-        if (due && isScheduling() && maintaining.compareAndSet(false, true)) {
+        if (due) {
+            startOnce(maintaining, writer, this::maintain);
+        }
+    }
+
+    /** Starts a task on the scheduling broker, unless it is still running. */
+    private void startOnce(AtomicBoolean running, ExecutorService thread, Runnable task) {
+        if (isScheduling() && running.compareAndSet(false, true)) {
             try {
-                writer.execute(this::maintain);
+                thread.execute(() -> {
+                    try {
+                        task.run();
+                    } finally {
+                        running.set(false);
+                    }
+                });
             } catch (RejectedExecutionException e) {
-                maintaining.set(false);
+                running.set(false);
             }
+        }
+    }
+
+    private void checkPoints() {
+        try {
+            if (checks.run(store(), node.metadata().image())) {
+                refresh();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("event=backup_check_failed reason=\"{}\"", reason(e));
         }
     }
 
@@ -212,8 +239,6 @@ public final class Backups implements AutoCloseable {
             // The failure is logged, and the schedule has planned a retry.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            maintaining.set(false);
         }
     }
 

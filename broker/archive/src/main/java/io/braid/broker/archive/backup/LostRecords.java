@@ -65,6 +65,10 @@ record LostRecords(ObjectStore store, PointIndex index, ClusterImage image, Map<
                 shards.add(shard.shardId());
             }
         }
+        shards.addAll(new MovedRecords(store, point, image)
+                .lostShards(logs.values().stream()
+                        .filter(log -> !shards.contains(log.shardId()) && !index.has(id.lostKey(log.shardId())))
+                        .toList()));
         List<String> topics = shards.isEmpty() ? List.of() : remainingTopics(point.image(store, image), shards);
         if (!topics.isEmpty()) {
             Hold hold = Hold.forLoss(id);
@@ -88,8 +92,10 @@ record LostRecords(ObjectStore store, PointIndex index, ClusterImage image, Map<
             if (names.size() < MAX_NAMED_TOPICS
                     && !topic.isQueueState()
                     && !topic.isView()
-                    && image.topic(topic.id()).isPresent()
-                    && !Collections.disjoint(shards, topic.shardIds())) {
+                    && image.topic(topic.id())
+                            .filter(now -> !Collections.disjoint(shards, topic.shardIds())
+                                    || !Collections.disjoint(shards, MovedRecords.destinations(topic, now)))
+                            .isPresent()) {
                 names.add(topic.name());
             }
         });

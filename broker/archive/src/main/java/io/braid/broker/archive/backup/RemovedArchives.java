@@ -1,5 +1,7 @@
 package io.braid.broker.archive.backup;
 
+import io.braid.broker.archive.point.ObjectCopy;
+import io.braid.broker.archive.point.PointPins;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.remote.ShardKeys;
@@ -18,6 +20,7 @@ final class RemovedArchives {
     private final Map<Integer, Long> foundMs = new TreeMap<>();
 
     private final BitSet emptyPools = new BitSet();
+    private final PointPins pins = new PointPins();
 
     /** Deletes each archive that no restore point needs, and returns the removed shards that still have objects. */
     Set<Integer> sweep(ObjectStore store, ClusterImage image, long nowMs) throws StoreException {
@@ -42,6 +45,10 @@ final class RemovedArchives {
         // A backup that started before the removal may still add a pin.
         long waitedMs = nowMs - foundMs.computeIfAbsent(shard.shard(), id -> nowMs);
         if (waitedMs < BackupExpiry.FAILED_AFTER_MS || keys.stream().anyMatch(key -> key.startsWith(shard.pins()))) {
+            return false;
+        }
+        pins.repair(store, shard);
+        if (!ObjectCopy.sizes(store, shard.pins()).isEmpty()) {
             return false;
         }
         store.delete(keys);

@@ -16,6 +16,7 @@ import java.util.Optional;
 record ClaimHistory(ClusterImage image) {
     static final int MAX_RUNS = 16;
     private static final String TERM = "term";
+    private static final String DIRECTORY = "directory";
 
     /** Returns the prefix of the claims in the store. */
     String prefix() {
@@ -62,6 +63,15 @@ record ClaimHistory(ClusterImage image) {
             }
         }
         return change(String.valueOf(claim.broker()), operations);
+    }
+
+    /** Returns whether a claim has reached a directory store. A claim in the metadata alone does not prove that. */
+    boolean hasUsedDirectory() {
+        return !config(DIRECTORY).isEmpty();
+    }
+
+    Command useDirectory() {
+        return change(DIRECTORY, List.of(ConfigChange.Operation.set("used", "true")));
     }
 
     Command startTerm(long term) {

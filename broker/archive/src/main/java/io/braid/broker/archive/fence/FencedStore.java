@@ -46,6 +46,8 @@ public final class FencedStore extends InterceptingStore {
     private volatile long inspectedMs = NEVER;
     private volatile long renewedMs = NEVER;
     private volatile boolean changed;
+    /** Whether the last listing found a used directory without claims. Unlike a conflict, this ends when they return. */
+    private volatile boolean unmounted;
 
     /** The term of the last claim that this process has stored, or -1. */
     private volatile long claimedTerm = -1;
@@ -86,6 +88,8 @@ public final class FencedStore extends InterceptingStore {
         if (operation == StoreOperation.PUT || operation == StoreOperation.DELETE) {
             requireOwnership(operation == StoreOperation.PUT ? intervalMs : 0);
             changed = true;
+        } else if (operation == StoreOperation.LIST) {
+            requireMounted();
         }
         request.send();
     }
@@ -103,9 +107,34 @@ public final class FencedStore extends InterceptingStore {
                     renew();
                 }
             }
-        } else if (monotonicMs.getAsLong() - inspectedMs >= maxAgeMs) {
+        } else if (isDirectory() || monotonicMs.getAsLong() - inspectedMs >= maxAgeMs) {
             inspect();
         }
+    }
+
+    private boolean isDirectory() {
+        return url.startsWith("file:");
+    }
+
+    private boolean expectsClaims() {
+        return isDirectory() && history().hasUsedDirectory();
+    }
+
+    /** An emptied directory cannot be distinguished from a bare mount point, whose files the next mount hides. */
+    private void requireMounted() throws StoreException {
+        requireMounted(!expectsClaims() || !listClaims().isEmpty());
+    }
+
+    private void requireMounted(boolean mounted) throws StoreException {
+        unmounted = !mounted;
+        if (!mounted) {
+            throw new StoreException(StoreException.Kind.MISCONFIGURED, unmountedReason());
+        }
+    }
+
+    private String unmountedReason() {
+        return url
+                + " lacks this cluster's claims; mount its file system, or run braid storage adopt to refill the directory";
     }
 
     private boolean lacksClaim() {
@@ -131,6 +160,11 @@ public final class FencedStore extends InterceptingStore {
 
     /** Returns the reason why the store must not be changed and the fix, or an empty string. Does not block. */
     public String conflict() {
+        String reason = termConflict();
+        return reason.isEmpty() && unmounted ? unmountedReason() : reason;
+    }
+
+    private String termConflict() {
         Conflict last = conflict;
         return last.term() == history().term() ? last.reason() : "";
     }
@@ -166,14 +200,15 @@ public final class FencedStore extends InterceptingStore {
         long term =
                 listClaims().stream().mapToLong(Claim::term).reduce(history().term(), Math::max) + 1;
         commit(history().startTerm(term));
-        claim();
+        claim(true);
+        unmounted = false;
         LOG.warn("event=store_adopted term={}", term);
     }
 
     private synchronized void renew() throws StoreException {
         List<Claim> claims = inspect();
         changed = false;
-        Claim claim = claim();
+        Claim claim = claim(false);
         // The previous claim stays, because a listing is not atomic and may miss the new one.
         String prefix = history().prefix();
         store.delete(claims.stream()
@@ -188,15 +223,21 @@ public final class FencedStore extends InterceptingStore {
         Conflict last = conflict;
         if (last.mutual() && last.term() == history().term() && announcedTerm != last.term()) {
             run = newRun();
-            announcedTerm = claim().term();
+            announcedTerm = claim(false).term();
         }
     }
 
-    private Claim claim() throws StoreException {
+    private Claim claim(boolean adopting) throws StoreException {
         ClaimHistory history = history();
         Claim claim = history.next(broker, run);
         commit(history.add(claim, url));
+        if (!adopting) {
+            requireMounted();
+        }
         store.put(history.prefix() + claim.name(), Content.of(new byte[0]));
+        if (isDirectory() && !history.hasUsedDirectory()) {
+            commit(history.useDirectory());
+        }
         claimedTerm = claim.term();
         renewedMs = monotonicMs.getAsLong();
         return claim;
@@ -206,6 +247,7 @@ public final class FencedStore extends InterceptingStore {
     private List<Claim> inspect() throws StoreException {
         requireNoConflict();
         long startMs = monotonicMs.getAsLong();
+        boolean expected = expectsClaims();
         List<Claim> claims = listClaims();
         if (findConflict(claims).isPresent()) {
             commit(history().barrier());
@@ -215,6 +257,7 @@ public final class FencedStore extends InterceptingStore {
             });
             requireNoConflict();
         }
+        requireMounted(!expected || !claims.isEmpty());
         inspectedMs = startMs;
         return claims;
     }
@@ -243,7 +286,7 @@ public final class FencedStore extends InterceptingStore {
     }
 
     private void requireNoConflict() throws StoreException {
-        String reason = conflict();
+        String reason = termConflict();
         if (!reason.isEmpty()) {
             throw new StoreException(StoreException.Kind.MISCONFIGURED, reason);
         }

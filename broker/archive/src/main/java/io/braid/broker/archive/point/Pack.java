@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -54,6 +56,13 @@ public record Pack(List<Part> parts) {
             throw corrupt(key + "." + index);
         }
         return bytes;
+    }
+
+    /** Returns whether a listing has all parts with their sizes. */
+    boolean isListed(String key, Map<String, Long> sizes) {
+        return IntStream.range(0, parts.size())
+                .allMatch(i ->
+                        sizes.getOrDefault(key + "." + i, -1L) == parts.get(i).size());
     }
 
     long storedBytes() {

@@ -13,6 +13,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** The object that names all parts of a backup. The backup is complete if and only if this object exists. */
 public record RestorePoint(PointId id, short metadataVersion, int topics, Pack metadata, List<ShardBackup> shards) {
@@ -96,6 +98,24 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
             damage.checkArchive(shard, key -> true);
         }
         return damage;
+    }
+
+    /** Like {@link #verify}, but reads only the catalogs, the suspects and the objects with a wrong size. */
+    public void check(ObjectStore store, ClusterImage similar, Set<String> suspects, Damage damage) throws IOException {
+        Map<String, Long> sizes = ObjectCopy.sizes(store, PointId.dataPrefix(id.clusterId()) + id.name() + "/");
+        // The search for lost records reports corrupt metadata under the point's key.
+        if (suspects.contains(id.pointKey())
+                || suspects.contains(id.metadataPack())
+                || !metadata.isListed(id.metadataPack(), sizes)) {
+            damage.check(id.metadataPack(), () -> image(store, similar));
+        }
+        for (ShardBackup shard : shards) {
+            String key = id.shardPack(shard.shardId());
+            if (suspects.contains(key) || !shard.files().isListed(key, sizes)) {
+                damage.check(key, () -> shard.verifyFiles(store, id));
+            }
+            damage.checkArchive(shard, suspects::contains);
+        }
     }
 
     public BackupResponse.Point summary() {

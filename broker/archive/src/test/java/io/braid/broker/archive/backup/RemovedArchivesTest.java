@@ -2,6 +2,10 @@ package io.braid.broker.archive.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.archive.point.Pack;
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.RestorePoint;
+import io.braid.broker.archive.point.ShardBackup;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
@@ -11,8 +15,10 @@ import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RemovedArchivesTest {
@@ -41,6 +47,30 @@ class RemovedArchivesTest {
         List<String> left = new ArrayList<>();
         store.list("c/", object -> left.add(object.key()));
         assertThat(left).containsExactlyInAnyOrder(keys(0).segment(name), keys(4).segment(name));
+    }
+
+    @Test
+    void pointThatLostItsPinKeepsTheArchive() throws IOException {
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                1,
+                List.of(
+                        new MetadataRecord.ClusterCreated("c", MetadataVersion.LATEST),
+                        new MetadataRecord.PoolRemoved(2)));
+        ObjectName name = new ObjectName(1, 2);
+        MemoryStore store = new MemoryStore();
+        PointId id = PointId.create("c", 0);
+        store.put(keys(2).catalog(name), ObjectStore.Content.of(new byte[0]));
+        RestorePoint.upload(
+                store,
+                id,
+                image,
+                List.of(new ShardBackup(keys(2).shard(), new Pack(List.of()), Optional.of(name), 0, Optional.empty())));
+        RemovedArchives removed = new RemovedArchives();
+
+        removed.sweep(store, image, 0);
+        removed.sweep(store, image, BackupExpiry.FAILED_AFTER_MS);
+
+        assertThat(store.keys()).contains(keys(2).catalog(name), keys(2).pin(id.name(), name));
     }
 
     private static ShardKeys keys(int pool) {

@@ -12,6 +12,7 @@ import io.braid.log.store.MemoryStore;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.log.store.StoreOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -174,6 +175,42 @@ class FencedStoreTest {
         assertThat(first.allowsRefill()).isFalse();
         passMinute(second);
         assertThat(first.allowsRefill()).isTrue();
+    }
+
+    @Test
+    void emptyDirectoryIsNotUsedUntilItIsMountedOrAdopted() throws StoreException {
+        FencedStore running = original.start(1, store, "file:/mnt");
+        passMinute(running);
+        String claim = store.keys().get(0);
+        store.delete(store.keys());
+
+        for (FencedStore broker :
+                List.of(running, original.start(1, store, "file:/mnt"), original.start(2, store, "file:/mnt"))) {
+            assertThatThrownBy(() -> broker.put("data", EMPTY)).hasMessageContaining("mount its file system");
+            assertThatThrownBy(broker::requireOwnership).hasMessage(broker.conflict());
+            assertThatThrownBy(() -> broker.list("", object -> {})).hasMessage(broker.conflict());
+            passMinute(broker);
+        }
+        assertThat(store.keys()).isEmpty();
+
+        store.put(claim, EMPTY);
+        running.put("data", EMPTY);
+        assertThat(running.conflict()).isEmpty();
+
+        store.delete(store.keys());
+        running.adopt();
+        running.put("data", EMPTY);
+    }
+
+    @Test
+    void directoryCountsAsUsedOnlyAfterAClaimHasReachedIt() throws StoreException {
+        store.inject((operation, key) -> operation == StoreOperation.PUT ? Fault.DENIED : Fault.NONE);
+        passMinute(original.start(1, store, "file:/mnt"));
+        store.inject(Fault.NONE);
+
+        original.start(1, store, "file:/mnt").put("data", EMPTY);
+        assertThat(original.image().config((byte) 120, original.image().clusterId() + "/writers/directory"))
+                .isEqualTo(Map.of("used", "true"));
     }
 
     @Test
