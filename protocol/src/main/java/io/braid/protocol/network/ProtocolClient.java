@@ -1,6 +1,7 @@
 package io.braid.protocol.network;
 
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class ProtocolClient implements AutoCloseable {
         CompletableFuture<Void> secured = new CompletableFuture<>();
         ChannelFuture channel = new Bootstrap()
                 .group(group)
-                .channel(NioSocketChannel.class)
+                .channelFactory(NodeRuntime.of(group).sockets())
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(
                         ChannelOption.CONNECT_TIMEOUT_MILLIS,

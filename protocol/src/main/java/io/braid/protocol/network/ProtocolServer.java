@@ -2,6 +2,7 @@ package io.braid.protocol.network;
 
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -12,7 +13,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -97,7 +97,7 @@ public final class ProtocolServer implements AutoCloseable {
     private void start(EventLoopGroup group, SocketOptions socket) throws IOException {
         ChannelFuture bound = socket.applyTo(new ServerBootstrap())
                 .group(group)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(NodeRuntime.of(group).serverSockets())
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

@@ -49,7 +49,8 @@ final class LogProcess {
         this.name = name;
         this.disk = new SimDisk(run.chance().split(), change -> run.log(name + ":   " + change));
         this.clock = new SimClock(run.timeline(), run.chance().below(1_000_000), 1);
-        this.runtime = new NodeRuntime(clock, run.chance().split());
+        this.runtime =
+                NodeRuntime.SYSTEM.withClock(clock).withRandom(run.chance().split());
         this.events = new LogEvents(run);
     }
 

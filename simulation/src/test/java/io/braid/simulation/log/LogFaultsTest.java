@@ -138,7 +138,8 @@ class LogFaultsTest {
     }
 
     private void open() throws Exception {
-        NodeRuntime runtime = new NodeRuntime(new SimClock(new Timeline(), 0, 1), random);
+        NodeRuntime runtime =
+                NodeRuntime.SYSTEM.withClock(new SimClock(new Timeline(), 0, 1)).withRandom(random);
         directory = LogDirectory.open(
                 disk.mount().resolve("data"), CONFIG, LogListener.NONE, SegmentStore.LOCAL, runtime, new SimDriver());
         log = directory.open(0);
