@@ -28,7 +28,7 @@ final class LogAppender {
     private final LogContext context;
     private final LogLifecycle lifecycle;
     private final GroupFlusher flusher;
-    private final LogEnd tail;
+    private final ActiveSegmentManager tail;
     private final EntryApplier applier;
     private final LogViews views;
     private final ReplicatedRun replicated = new ReplicatedRun();
@@ -42,7 +42,7 @@ final class LogAppender {
             LogContext context,
             LogLifecycle lifecycle,
             GroupFlusher flusher,
-            LogEnd tail,
+            ActiveSegmentManager tail,
             EntryApplier applier,
             LogViews views) {
         this.context = context;
@@ -132,7 +132,7 @@ final class LogAppender {
         }
     }
 
-    private LogEnd.NextSegment prepare(long bytes, boolean beyondReserve) throws IOException {
+    private ActiveSegmentManager.NextSegment prepare(long bytes, boolean beyondReserve) throws IOException {
         try {
             return tail.prepare(bytes, beyondReserve);
         } catch (LogFullException e) {
@@ -143,7 +143,7 @@ final class LogAppender {
     }
 
     /** Switches to the next segment, which starts at the next LSN. */
-    void startSegment(LogEnd.NextSegment next, long nowMs) throws IOException {
+    void startSegment(ActiveSegmentManager.NextSegment next, long nowMs) throws IOException {
         try {
             tail.startSegment(next, applier.nextLsn(), nowMs);
         } catch (IOException | RuntimeException | InternalError e) {

@@ -23,7 +23,7 @@ final class LogRetention implements RetentionChecks {
     }
 
     RetentionScan scan(RetentionProgress since, int leaderEpoch) {
-        LogEnd tail = log.tail();
+        ActiveSegmentManager tail = log.tail();
         int active = log.active().map(Segment::ordinal).orElse(-1);
         return new PartitionRetention(
                 new PartitionRetention.View(

@@ -14,19 +14,19 @@ import java.util.Optional;
  * except for {@link #committedLsn}.
  */
 final class LogState implements MergeableLog {
-    private final LogEnd tail;
+    private final ActiveSegmentManager tail;
     private final EntryApplier applier;
     private final LogViews views;
     private final LogAppender appender;
 
-    LogState(LogEnd tail, EntryApplier applier, LogViews views, LogAppender appender) {
+    LogState(ActiveSegmentManager tail, EntryApplier applier, LogViews views, LogAppender appender) {
         this.tail = tail;
         this.applier = applier;
         this.views = views;
         this.appender = appender;
     }
 
-    LogEnd tail() {
+    ActiveSegmentManager tail() {
         return tail;
     }
 

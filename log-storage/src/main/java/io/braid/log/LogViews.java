@@ -23,7 +23,7 @@ import java.util.Map;
  * change to the log must call {@link #invalidate}. Owned by the shard thread.
  */
 final class LogViews {
-    private final LogEnd tail;
+    private final ActiveSegmentManager tail;
     private final EntryApplier applier;
     private final RecentBatches recent = new RecentBatches();
 
@@ -32,7 +32,7 @@ final class LogViews {
     private EntryView entries;
     private TableSnapshot tables;
 
-    LogViews(LogEnd tail, EntryApplier applier) {
+    LogViews(ActiveSegmentManager tail, EntryApplier applier) {
         this.tail = tail;
         this.applier = applier;
     }

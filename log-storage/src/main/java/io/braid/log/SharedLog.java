@@ -67,7 +67,7 @@ public final class SharedLog implements AutoCloseable {
     private final MaintenanceLanes maintenance;
     private final Checkpoints checkpoints;
     private final TableMemory memory;
-    private final LogEnd tail;
+    private final ActiveSegmentManager tail;
     private final EntryApplier applier;
     private final LogViews views;
     private final LogLifecycle lifecycle;
@@ -107,7 +107,7 @@ public final class SharedLog implements AutoCloseable {
                 context.directory()::onFailed,
                 context.files().flushMark(),
                 context.clock());
-        this.tail = new LogEnd(context, flusher, preallocator);
+        this.tail = new ActiveSegmentManager(context, flusher, preallocator);
         this.applier = new EntryApplier(reclaim);
         this.views = new LogViews(tail, applier);
         this.lifecycle = new LogLifecycle(context);
@@ -484,7 +484,7 @@ public final class SharedLog implements AutoCloseable {
             if (!cut) {
                 tail.retire();
             }
-            LogEnd.NextSegment next = tail.prepare(entry.bytes(), true);
+            ActiveSegmentManager.NextSegment next = tail.prepare(entry.bytes(), true);
             if (cut) {
                 cutActive(lsn, next, entry, nowMs);
             } else {
@@ -500,7 +500,8 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /** Undoes entries of the active segment. The file is truncated later, by sealing or by crash recovery. */
-    private void cutActive(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
+    private void cutActive(long lsn, ActiveSegmentManager.NextSegment next, EntryBatch entry, long nowMs)
+            throws IOException {
         Segment cut = tail.active();
         segments.onTruncated();
         applier.undo(lsn, cut);
@@ -516,7 +517,8 @@ public final class SharedLog implements AutoCloseable {
         compaction.start();
     }
 
-    private void replayTo(long lsn, LogEnd.NextSegment next, EntryBatch entry, long nowMs) throws IOException {
+    private void replayTo(long lsn, ActiveSegmentManager.NextSegment next, EntryBatch entry, long nowMs)
+            throws IOException {
         archive.stop();
         applier.nextLsn(lsn);
         appender.startSegment(next, nowMs);
@@ -587,7 +589,7 @@ public final class SharedLog implements AutoCloseable {
         return flusher.flushedPosition();
     }
 
-    LogEnd tail() {
+    ActiveSegmentManager tail() {
         return tail;
     }
 

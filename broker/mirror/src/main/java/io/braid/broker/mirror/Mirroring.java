@@ -31,7 +31,7 @@ import io.braid.broker.mirror.sync.TopicDiscovery;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
@@ -83,16 +83,16 @@ public final class Mirroring implements AutoCloseable {
         fetchers = new Fetchers(new Fetchers.Node(
                 node.id(),
                 node.metadata(),
-                new ShardCopies(node.shards()),
+                new MirrorShardAccess(node.shards()),
                 settings,
                 BraidChanges::open,
                 node.logins(),
                 FetchLimits.of(fetchBytes)));
-        copyEnds =
-                new CopyEnds(node.id(), node.metadata(), new LedCopies(new ShardCopies(node.shards())), node.peers());
+        copyEnds = new CopyEnds(
+                node.id(), node.metadata(), new LedCopies(new MirrorShardAccess(node.shards())), node.peers());
         syncs = syncs(node, copyEnds, settings);
-        unsettled =
-                new UnsettledCopies(node.id(), node.metadata(), fetchers, new ShardCopies(node.shards()), node.peers());
+        unsettled = new UnsettledCopies(
+                node.id(), node.metadata(), fetchers, new MirrorShardAccess(node.shards()), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         drivers = new Drivers(new Drivers.Node(
                 node.id(),

@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A shard leader's responses to the queries of {@link ShardCopies}. Each response waits until the log that it describes
+ * A shard leader's responses to the queries of {@link MirrorShardAccess}. Each response waits until the log that it describes
  * is committed. A pure core, owned by the shard thread.
  */
 public final class CopiedPartitions {
@@ -28,12 +28,12 @@ public final class CopiedPartitions {
         this.replica = replica;
     }
 
-    /** Implements {@link ShardCopies#positions}. Blocks if a partition is not cached. */
+    /** Implements {@link MirrorShardAccess#positions}. Blocks if a partition is not cached. */
     public void positions(
             int leaderEpoch,
-            List<ShardCopies.Partition> partitions,
+            List<MirrorShardAccess.Partition> partitions,
             long nowMs,
-            Consumer<ShardCopies.Result<CopyPosition>> response) {
+            Consumer<MirrorShardAccess.Result<CopyPosition>> response) {
         if (leads(leaderEpoch, nowMs, response)) {
             respond(
                     partitions.stream()
@@ -47,36 +47,36 @@ public final class CopiedPartitions {
         return replica.copies().position(row);
     }
 
-    /** Implements {@link ShardCopies#openTransactions}. */
+    /** Implements {@link MirrorShardAccess#openTransactions}. */
     public void openTransactions(
             int leaderEpoch,
             Predicate<Uuid> topics,
             long nowMs,
-            Consumer<ShardCopies.Result<ShardCopies.Transaction>> response) {
+            Consumer<MirrorShardAccess.Result<MirrorShardAccess.Transaction>> response) {
         if (leads(leaderEpoch, nowMs, response)) {
             respond(open(topics), response);
         }
     }
 
-    /** Implements {@link ShardCopies#abortTransactions}. */
+    /** Implements {@link MirrorShardAccess#abortTransactions}. */
     public void abortTransactions(
             int leaderEpoch,
             Predicate<Uuid> topics,
             long nowMs,
-            Consumer<ShardCopies.Result<ShardCopies.Transaction>> response) {
+            Consumer<MirrorShardAccess.Result<MirrorShardAccess.Transaction>> response) {
         if (!leads(leaderEpoch, nowMs, response)) {
             return;
         }
-        List<ShardCopies.Transaction> open = open(topics);
+        List<MirrorShardAccess.Transaction> open = open(topics);
         try {
-            for (ShardCopies.Transaction one : open) {
+            for (MirrorShardAccess.Transaction one : open) {
                 replica.copies().abortTransactions(replica.find(one.topicId(), one.partition()), nowMs);
             }
         } catch (IOException | RuntimeException e) {
             if (!(e instanceof LogFullException)) {
                 host.goOffline(e);
             }
-            response.accept(ShardCopies.Result.failed(Errors.KAFKA_STORAGE_ERROR));
+            response.accept(MirrorShardAccess.Result.failed(Errors.KAFKA_STORAGE_ERROR));
             return;
         } finally {
             if (!open.isEmpty() && !host.offline()) {
@@ -86,14 +86,15 @@ public final class CopiedPartitions {
         respond(open, response);
     }
 
-    private List<ShardCopies.Transaction> open(Predicate<Uuid> topics) {
+    private List<MirrorShardAccess.Transaction> open(Predicate<Uuid> topics) {
         PartitionTable partitions = log.partitions();
-        List<ShardCopies.Transaction> open = new ArrayList<>();
+        List<MirrorShardAccess.Transaction> open = new ArrayList<>();
         log.transactions().forEachOpen((row, producerId, epoch, firstOffset) -> {
             if (firstOffset < partitions.copiedEnd(row)) {
                 Uuid topic = new Uuid(partitions.topicIdMsb(row), partitions.topicIdLsb(row));
                 if (topics.test(topic)) {
-                    open.add(new ShardCopies.Transaction(topic, partitions.partition(row), producerId, firstOffset));
+                    open.add(new MirrorShardAccess.Transaction(
+                            topic, partitions.partition(row), producerId, firstOffset));
                 }
             }
         });
@@ -101,21 +102,21 @@ public final class CopiedPartitions {
     }
 
     /** Appends the waiting batches, and responds with an error unless this broker leads in the epoch. */
-    <T> boolean leads(int leaderEpoch, long nowMs, Consumer<ShardCopies.Result<T>> response) {
+    <T> boolean leads(int leaderEpoch, long nowMs, Consumer<MirrorShardAccess.Result<T>> response) {
         host.appendPending(nowMs);
         boolean leads = leaderEpoch >= 0 && host.leaderEpoch() == leaderEpoch;
         if (!leads) {
-            response.accept(ShardCopies.Result.failed(Errors.NOT_LEADER_OR_FOLLOWER));
+            response.accept(MirrorShardAccess.Result.failed(Errors.NOT_LEADER_OR_FOLLOWER));
         }
         return leads;
     }
 
-    <T> void respond(List<T> values, Consumer<ShardCopies.Result<T>> response) {
+    <T> void respond(List<T> values, Consumer<MirrorShardAccess.Result<T>> response) {
         host.whenCommitted(
                 log.nextLsn(),
                 error -> response.accept(
                         error == Errors.NONE
-                                ? new ShardCopies.Result<>(error, values)
-                                : ShardCopies.Result.failed(error)));
+                                ? new MirrorShardAccess.Result<>(error, values)
+                                : MirrorShardAccess.Result.failed(error)));
     }
 }

@@ -18,16 +18,16 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class PositionLookup {
     private final ShardHost host;
-    private final List<ShardCopies.Partition> partitions;
-    private final Consumer<ShardCopies.Result<CopyPosition>> response;
+    private final List<MirrorShardAccess.Partition> partitions;
+    private final Consumer<MirrorShardAccess.Result<CopyPosition>> response;
     private final CopyPosition[] positions;
     /** The indexes of the partitions that only the runs hold. */
     private final List<Integer> cold = new ArrayList<>();
 
     PositionLookup(
             ShardHost host,
-            List<ShardCopies.Partition> partitions,
-            Consumer<ShardCopies.Result<CopyPosition>> response) {
+            List<MirrorShardAccess.Partition> partitions,
+            Consumer<MirrorShardAccess.Result<CopyPosition>> response) {
         this.host = host;
         this.partitions = partitions;
         this.response = response;
@@ -83,8 +83,8 @@ final class PositionLookup {
         }
     }
 
-    private static ShardCopies.Result<CopyPosition> unreadable() {
-        return ShardCopies.Result.failed(Errors.KAFKA_STORAGE_ERROR);
+    private static MirrorShardAccess.Result<CopyPosition> unreadable() {
+        return MirrorShardAccess.Result.failed(Errors.KAFKA_STORAGE_ERROR);
     }
 
     private long idMsb(int i) {

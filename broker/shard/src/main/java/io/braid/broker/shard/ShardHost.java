@@ -353,7 +353,7 @@ final class ShardHost implements TransactionParticipant.Host {
      *
      * @return false, without any effect, if the append would have to wait for the file system
      */
-    boolean appendHere(AppendTask task, long nowMs) {
+    boolean tryAppendInline(AppendTask task, long nowMs) {
         return writeHere(
                 task.appends().size(),
                 task.sizeBytes(),
@@ -361,7 +361,7 @@ final class ShardHost implements TransactionParticipant.Host {
                 nowMs);
     }
 
-    /** Like {@link #appendHere} for a coordinator's task, which appends one batch of at most {@code bytes}. */
+    /** Like {@link #tryAppendInline} for a coordinator's task, which appends one batch of at most {@code bytes}. */
     boolean runHere(ShardMessage task, long bytes, long nowMs) {
         return writeHere(1, bytes, () -> thread.runWithFollowUps(task, nowMs), nowMs);
     }

@@ -325,7 +325,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         boolean small = isSmall(tasks.values());
         List<ShardThread> toWake = new ArrayList<>();
         tasks.forEach((shardId, task) -> {
-            if (small && appendHere(shardId, task)) {
+            if (small && tryAppendInline(shardId, task)) {
                 return;
             }
             ShardThread thread =
@@ -347,9 +347,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return batches <= MAX_INLINE_BATCHES && bytes <= MAX_INLINE_BYTES;
     }
 
-    private boolean appendHere(int shardId, AppendTask task) {
+    private boolean tryAppendInline(int shardId, AppendTask task) {
         ShardHost host = open.find(shardId);
-        return host != null && host.thread().writeHere(nowMs -> host.appendHere(task, nowMs));
+        return host != null && host.thread().writeHere(nowMs -> host.tryAppendInline(task, nowMs));
     }
 
     /** Like {@link #append(int, AppendTask)} for a coordinator, whose appends keep their order with its reads. */

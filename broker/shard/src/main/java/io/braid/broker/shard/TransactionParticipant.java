@@ -251,7 +251,7 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         }
         try {
             if (rows.length > 0) {
-                replica.appendEnds(
+                replica.appendTransactionMarkers(
                         moves.prepareMarkers(rows, nowMs),
                         EndOfTransaction.of(
                                 end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs),

@@ -13,7 +13,7 @@ import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.RestoreWriteRequest;
 import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.protocol.Api;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -41,7 +41,7 @@ public final class OnlineRestores implements AutoCloseable {
 
     public OnlineRestores(RestoreNode node, Shards shards, GroupCoordinator groups, PeerCalls peers) {
         this.node = node;
-        this.writes = new RestoreWrites(node, new ShardCopies(shards), groups);
+        this.writes = new RestoreWrites(node, new MirrorShardAccess(shards), groups);
         this.driver = new RestoreDriver(writes, peers);
     }
 

@@ -9,7 +9,7 @@ import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteRequest.GroupOffset;
 import io.braid.broker.peer.RestoreWriteResponse;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
@@ -33,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /** Applies a restore's batches and offsets on their leader or coordinator. Thread-safe, and never blocks. */
-record RestoreWrites(RestoreNode node, ShardCopies shards, GroupCoordinator groups) {
+record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinator groups) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final long IMAGE_TIMEOUT_MS = 5_000;
 

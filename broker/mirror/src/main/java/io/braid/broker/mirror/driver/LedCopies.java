@@ -3,7 +3,7 @@ package io.braid.broker.mirror.driver;
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.source.CopyFault;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.image.ShardImage;
 import java.util.Arrays;
@@ -15,13 +15,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** Reads the ends of the copies in the shards that this broker leads. Thread-safe. */
-public record LedCopies(ShardCopies shards) implements CopyEnds.Leader {
+public record LedCopies(MirrorShardAccess shards) implements CopyEnds.Leader {
     @Override
     public CompletableFuture<List<CopyEnd>> read(ShardImage shard, List<Partition> partitions, boolean abort) {
-        List<ShardCopies.Partition> keys = partitions.stream()
-                .map(one -> new ShardCopies.Partition(one.topic().id(), one.index()))
+        List<MirrorShardAccess.Partition> keys = partitions.stream()
+                .map(one -> new MirrorShardAccess.Partition(one.topic().id(), one.index()))
                 .toList();
-        Set<Uuid> topics = keys.stream().map(ShardCopies.Partition::topicId).collect(Collectors.toSet());
+        Set<Uuid> topics =
+                keys.stream().map(MirrorShardAccess.Partition::topicId).collect(Collectors.toSet());
         CompletableFuture<?> aborted = abort
                 ? shards.abortTransactions(shard.id(), shard.leaderEpoch(), topics::contains)
                         .thenApply(LedCopies::values)
@@ -61,7 +62,7 @@ public record LedCopies(ShardCopies shards) implements CopyEnds.Leader {
                 .orElse(label);
     }
 
-    private static <T> List<T> values(ShardCopies.Result<T> result) {
+    private static <T> List<T> values(MirrorShardAccess.Result<T> result) {
         result.error().maybeThrow();
         return result.values();
     }

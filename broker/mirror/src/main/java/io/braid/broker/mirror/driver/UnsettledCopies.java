@@ -9,7 +9,7 @@ import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.peer.UnsettledCopiesRequest.Shard;
 import io.braid.broker.peer.UnsettledCopiesResponse;
 import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.ShardImage;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Asks the leaders which copies they are fetching or have an open transaction in, and serves such requests. Thread-safe. */
 public record UnsettledCopies(
-        int nodeId, MetadataSource metadata, Fetchers fetchers, ShardCopies shards, PeerCalls peers) {
+        int nodeId, MetadataSource metadata, Fetchers fetchers, MirrorShardAccess shards, PeerCalls peers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final long IMAGE_WAIT_MS = 3_000;
     private static final int MAX_PARTITIONS = 30_000;

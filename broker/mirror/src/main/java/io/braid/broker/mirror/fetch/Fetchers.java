@@ -6,7 +6,7 @@ import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.peer.UnsettledCopiesRequest;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
@@ -30,7 +30,7 @@ public final class Fetchers implements AutoCloseable {
     public record Node(
             int brokerId,
             MetadataSource metadata,
-            ShardCopies shards,
+            MirrorShardAccess shards,
             TopicSettingsCache settings,
             SourceChanges.Factory feeds,
             PermittedLogins logins,

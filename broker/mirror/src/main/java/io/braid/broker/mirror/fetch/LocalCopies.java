@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.ShardCopies;
+import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.controller.Command;
@@ -24,11 +24,11 @@ final class LocalCopies {
     private static final long FAULT_RETRY_MS = 1_000;
 
     private final LinkFetcher link;
-    private final ShardCopies shards;
+    private final MirrorShardAccess shards;
     private final MetadataSource metadata;
     private final CopyTotals totals;
 
-    LocalCopies(LinkFetcher link, ShardCopies shards, MetadataSource metadata, CopyTotals totals) {
+    LocalCopies(LinkFetcher link, MirrorShardAccess shards, MetadataSource metadata, CopyTotals totals) {
         this.link = link;
         this.shards = shards;
         this.metadata = metadata;
@@ -45,8 +45,8 @@ final class LocalCopies {
 
     void readPositions(List<ActivePartition> partitions) {
         for (List<ActivePartition> group : byShard(partitions)) {
-            List<ShardCopies.Partition> keys = group.stream()
-                    .map(one -> new ShardCopies.Partition(one.topicId, one.name.partition()))
+            List<MirrorShardAccess.Partition> keys = group.stream()
+                    .map(one -> new MirrorShardAccess.Partition(one.topicId, one.name.partition()))
                     .toList();
             link.then(shards.positions(group.get(0).shardId, group.get(0).shardEpoch, keys), (result, failure) -> {
                 Errors error = failure == null ? result.error() : Errors.UNKNOWN_SERVER_ERROR;

@@ -78,7 +78,8 @@ public final class CopyStaging {
         for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
             if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
                 short epoch = transactions.epoch(row, producerId);
-                leader.appendEnds(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
+                leader.appendTransactionMarkers(
+                        new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
             }
         }
     }

@@ -418,13 +418,14 @@ public final class ShardReplica {
      * @param end a control batch from {@link io.braid.protocol.records.EndOfTransaction}, which is copied for each
      *     partition
      */
-    public void appendEnds(int[] rows, ByteBuffer end, long nowMs) throws IOException {
+    public void appendTransactionMarkers(int[] rows, ByteBuffer end, long nowMs) throws IOException {
         for (int from = 0; from < rows.length; from += MAX_ENDS) {
-            appendEnds(rows, from, Math.min(rows.length, from + MAX_ENDS), end, nowMs);
+            appendTransactionMarkers(rows, from, Math.min(rows.length, from + MAX_ENDS), end, nowMs);
         }
     }
 
-    private void appendEnds(int[] rows, int from, int to, ByteBuffer template, long nowMs) throws IOException {
+    private void appendTransactionMarkers(int[] rows, int from, int to, ByteBuffer template, long nowMs)
+            throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
         int size = template.remaining();
         ByteBuffer batches = ByteBuffer.allocate((to - from) * size);

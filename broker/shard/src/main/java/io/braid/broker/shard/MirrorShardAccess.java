@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * in the caller's image, and fails in any other epoch. If that image is also this broker's, and shows that a topic
  * accepts no copies, then no leader appends a copy after the response until the topic accepts them again.
  */
-public final class ShardCopies {
+public final class MirrorShardAccess {
     /** A partition of a local topic. */
     public record Partition(Uuid topicId, int partition) {}
 
@@ -33,7 +33,7 @@ public final class ShardCopies {
 
     private final Shards shards;
 
-    public ShardCopies(Shards shards) {
+    public MirrorShardAccess(Shards shards) {
         this.shards = shards;
     }
 

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The tail of a log: manages the active segment and rolls to the next one. Owned by the shard thread. */
-final class LogEnd {
+final class ActiveSegmentManager {
     /** The capacity of the fallback segment used when the disk has no space for a normal one. */
     private static final long SMALL_SEGMENT_BYTES = 64 << 10;
 
@@ -66,7 +66,7 @@ final class LogEnd {
     /** The next segment, whose file has been created but is not in use yet. */
     record NextSegment(Path queue, int ordinal, AllocatedSpace space) {}
 
-    LogEnd(LogContext context, GroupFlusher flusher, SegmentPreallocator preallocator) {
+    ActiveSegmentManager(LogContext context, GroupFlusher flusher, SegmentPreallocator preallocator) {
         this.context = context;
         this.flusher = flusher;
         this.preallocator = preallocator;

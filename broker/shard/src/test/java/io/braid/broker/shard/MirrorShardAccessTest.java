@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks how a leader with a real log appends copies from another cluster. */
-class ShardCopiesTest {
+class MirrorShardAccessTest {
     private static final int SOURCE_EPOCH = 50;
 
     @TempDir
@@ -59,9 +59,9 @@ class ShardCopiesTest {
 
         shard.reopen();
         shard.assign(ManualShard.assignment(1, 3, 1));
-        List<ShardCopies.Result<CopyPosition>> results = new ArrayList<>();
-        List<ShardCopies.Partition> wanted =
-                List.of(new ShardCopies.Partition(TOPIC, 0), new ShardCopies.Partition(TOPIC, 1));
+        List<MirrorShardAccess.Result<CopyPosition>> results = new ArrayList<>();
+        List<MirrorShardAccess.Partition> wanted =
+                List.of(new MirrorShardAccess.Partition(TOPIC, 0), new MirrorShardAccess.Partition(TOPIC, 1));
         new PositionLookup(shard.host, wanted, results::add).start(2, shard.nowMs);
         new PositionLookup(shard.host, wanted, results::add).start(3, shard.nowMs);
         shard.settle();
@@ -156,12 +156,12 @@ class ShardCopiesTest {
         shard.settle();
         assertThat(ends).containsExactly(Errors.NONE);
 
-        List<ShardCopies.Transaction> aborted = new ArrayList<>();
+        List<MirrorShardAccess.Transaction> aborted = new ArrayList<>();
         shard.host.copies().abortTransactions(2, TOPIC::equals, shard.nowMs, result -> aborted.addAll(result.values()));
         shard.settle();
         apply(copy(1, 0, transactional(4)));
 
-        assertThat(aborted).containsExactly(new ShardCopies.Transaction(TOPIC, 0, PRODUCER, 4));
+        assertThat(aborted).containsExactly(new MirrorShardAccess.Transaction(TOPIC, 0, PRODUCER, 4));
         assertThat(write(TestBatches.sequenced(1, 0, 1, 0)).baseOffset()).isEqualTo(6);
         assertThat(shard.log().transactions().aborted(row(0)).contains(PRODUCER, 4))
                 .isTrue();
