@@ -2,7 +2,6 @@ package io.braid.broker;
 
 import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.archive.point.PointPins;
-import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
@@ -38,11 +37,11 @@ final class ArchiveRole implements AutoCloseable {
     private volatile Path scratch;
     private volatile String clusterId = "";
 
-    ArchiveRole(NodeConfig config) {
+    ArchiveRole(NodeConfig config, NodePlatform platform) {
         RemoteStorageSettings settings = config.remoteStorage();
         this.store = settings.url()
                 .filter(url -> config.node().isBroker())
-                .map(url -> new MeteredStore(ObjectStores.open(settings)));
+                .map(url -> new MeteredStore(platform.stores().apply(settings)));
         LongSupplier monotonicMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         this.fenced = store.map(metered -> new FencedStore(
                 metered,

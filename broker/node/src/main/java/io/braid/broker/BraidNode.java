@@ -16,6 +16,7 @@ import io.braid.log.LogDirectoryException;
 import io.braid.log.LogDirectoryInUseException;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.network.ConnectOptions;
@@ -68,6 +69,7 @@ public final class BraidNode implements AutoCloseable {
     private static final String METADATA_DIRECTORY = "metadata";
 
     private final NodeConfig config;
+    private final NodePlatform platform;
     private final StateBudget stateBudget = new StateBudget(0);
     private final LogFormats formats = LogFormats.compatible();
     private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
@@ -79,8 +81,9 @@ public final class BraidNode implements AutoCloseable {
     private BrokerRole broker;
     private AdminServer admin;
 
-    private BraidNode(NodeConfig config) {
-        this.config = config;
+    private BraidNode(NodeConfig config, NodePlatform platform) {
+        this.config = config.on(platform.files());
+        this.platform = platform;
     }
 
     /**
@@ -89,7 +92,12 @@ public final class BraidNode implements AutoCloseable {
      * @throws NodeStartException if the node cannot start; everything that was opened has been closed again
      */
     public static BraidNode start(NodeConfig config) throws NodeStartException {
-        BraidNode node = new BraidNode(config);
+        return start(config, NodePlatform.SYSTEM);
+    }
+
+    /** Like {@link #start(NodeConfig)}, but on another platform, such as a simulated machine. */
+    public static BraidNode start(NodeConfig config, NodePlatform platform) throws NodeStartException {
+        BraidNode node = new BraidNode(config, platform);
         try {
             node.run();
             return node;
@@ -217,7 +225,7 @@ public final class BraidNode implements AutoCloseable {
         StartChecks.beforeStart(config);
         NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics());
-        archive = opened(new ArchiveRole(config));
+        archive = opened(new ArchiveRole(config, platform));
         Map<Path, LogDirectory> directories = Uninterrupted.call(() -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
@@ -249,6 +257,7 @@ public final class BraidNode implements AutoCloseable {
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(() -> new BrokerRole(
                     config,
+                    platform,
                     heap,
                     security,
                     directories,
@@ -338,7 +347,10 @@ public final class BraidNode implements AutoCloseable {
         Map<Path, LogDirectoryException> failures = new LinkedHashMap<>();
         for (Path path : config.log().directories()) {
             try {
-                usable.put(path, opened(LogDirectory.open(path, logConfig(), events)));
+                usable.put(
+                        path,
+                        opened(LogDirectory.open(
+                                path, logConfig(), events, SegmentStore.LOCAL, platform.runtime(), platform.disk())));
             } catch (LogDirectoryException e) {
                 if (!(e.getCause() instanceof IOException)) {
                     throw e; // not a disk failure: the directory is in use or has another format version
@@ -360,7 +372,7 @@ public final class BraidNode implements AutoCloseable {
     private LogConfig logConfig() {
         NodeConfig.Log log = config.log();
         stateBudget.limitTo(log.stateCacheBytes());
-        return new LogConfig(
+        LogConfig configured = new LogConfig(
                 log.segmentInitialBytes(),
                 log.segmentBytes(),
                 log.rollMs(),
@@ -374,6 +386,7 @@ public final class BraidNode implements AutoCloseable {
                 formats,
                 log.rewrite(),
                 archive.storage());
+        return platform.logSizes().apply(configured);
     }
 
     /** Returns an in-process channel to this node's controller and socket channels to the others. */

@@ -60,8 +60,9 @@ final class BrokerMetrics {
         gauges.bind(NodeGauges.Level.TOPICS, () -> metadata.image().topicCount());
         new ClusterGauges(config.node().nodeId(), metadata::image).bind(gauges);
         for (Path directory : config.log().directories()) {
-            gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), directory.toFile()::getUsableSpace);
-            gauges.bind(NodeGauges.Labeled.DISK_SIZE, directory.toString(), directory.toFile()::getTotalSpace);
+            Volume volume = new Volume(directory);
+            gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), volume::usableBytes);
+            gauges.bind(NodeGauges.Labeled.DISK_SIZE, directory.toString(), volume::totalBytes);
         }
     }
 

@@ -47,7 +47,6 @@ import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,6 +93,7 @@ final class BrokerRole implements AutoCloseable {
     private static final long SPACE_INTERVAL_MS = 1000;
 
     private final NodeConfig config;
+    private final NodePlatform platform;
     private final NodeSecurity security;
     private final LogDirectories directories;
     private final Shards shards;
@@ -127,6 +127,7 @@ final class BrokerRole implements AutoCloseable {
      */
     BrokerRole(
             NodeConfig config,
+            NodePlatform platform,
             HeapShares heap,
             NodeSecurity security,
             Map<Path, LogDirectory> usable,
@@ -138,6 +139,7 @@ final class BrokerRole implements AutoCloseable {
             NodeHandlers.Quorum quorum)
             throws IOException {
         this.config = config;
+        this.platform = platform;
         this.security = security;
         DirectMemory memory = DirectMemory.of(config);
         memory.log(config.values());
@@ -164,7 +166,7 @@ final class BrokerRole implements AutoCloseable {
                 new TopicConfigs(config.values()), config.node().nodeId());
         this.peers = new PeerConnections(membership, group, security.cluster().options());
         this.handlers = new NodeHandlers(
-                config, metadata, shards, logs, topicSettings, metrics, quorum, memory, heap, peers, archive);
+                config, platform, metadata, shards, logs, topicSettings, metrics, quorum, memory, heap, peers, archive);
         this.listeners = new ClientListeners(config, metadata, handlers, metrics, memory);
         this.emptyTopics = new EmptyTopics(
                 config.node().nodeId(),
@@ -514,23 +516,12 @@ final class BrokerRole implements AutoCloseable {
         return new Command.RegisterBroker(
                 config.node().nodeId(),
                 Uuid.randomUuid(),
-                bootId(),
+                platform.bootId(),
                 directories.directoryIds(),
                 endpoints,
                 config.node().rack(),
                 MetadataVersion.supported(),
                 cleanShutdownEpoch);
-    }
-
-    /**
-     * Returns the id of the machine's current boot, or an empty string if the operating system does not provide one.
-     */
-    private static String bootId() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).trim();
-        } catch (IOException e) {
-            return "";
-        }
     }
 
     private static void await(CompletableFuture<Void> step, String action) throws IOException, InterruptedException {

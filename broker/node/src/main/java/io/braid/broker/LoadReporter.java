@@ -9,8 +9,6 @@ import io.braid.image.ClusterImage;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.message.ReportLoadRequest;
 import io.braid.quorum.message.ReportLoadResponse;
-import java.io.File;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +25,7 @@ final class LoadReporter {
     private final BrokerSession session;
     private final ShardLoads loads;
     private final LogDirectories directories;
+    private final List<Volume> volumes;
     private volatile long intervalMs = TICK_MS;
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
     private long sentMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -36,6 +35,7 @@ final class LoadReporter {
         this.session = session;
         this.loads = loads;
         this.directories = directories;
+        this.volumes = directories.paths().stream().map(Volume::new).toList();
     }
 
     void schedule(Scheduler scheduler) {
@@ -43,13 +43,12 @@ final class LoadReporter {
     }
 
     /** Like df, excludes the reserved blocks from the size. */
-    private LoadReport.Disk disk(Path directory) {
-        if (directories.failed(directory)) {
+    private LoadReport.Disk disk(Volume volume) {
+        if (directories.failed(volume.directory())) {
             return new LoadReport.Disk(0, 0);
         }
-        File volume = directory.toFile();
-        long usable = volume.getUsableSpace();
-        return new LoadReport.Disk(volume.getTotalSpace() - volume.getFreeSpace() + usable, usable);
+        long usable = volume.usableBytes();
+        return new LoadReport.Disk(volume.usedBytes() + usable, usable);
     }
 
     private void tick() {
@@ -61,8 +60,7 @@ final class LoadReporter {
             return;
         }
         sentMs = nowMs;
-        List<LoadReport.Disk> disks =
-                directories.paths().stream().map(this::disk).toList();
+        List<LoadReport.Disk> disks = volumes.stream().map(this::disk).toList();
         sent = loads.measure(image, nowMs)
                 .orTimeout(MEASURE_TIMEOUT_S, TimeUnit.SECONDS)
                 .thenCompose(replicas -> session.requestFromActive(

@@ -158,6 +158,7 @@ final class NodeHandlers implements AutoCloseable {
 
     NodeHandlers(
             NodeConfig config,
+            NodePlatform platform,
             SessionMetadata metadata,
             Shards shards,
             LogDirectories logs,
@@ -399,6 +400,8 @@ final class NodeHandlers implements AutoCloseable {
         restores = new OnlineRestores(
                 new RestoreNode(
                         config,
+                        platform.runtime(),
+                        platform.disk(),
                         archive.fenced().map(store -> store),
                         metadata,
                         topicSettings,

@@ -10,6 +10,8 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.image.RetentionPause;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.write.NativeDriver;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -84,6 +86,8 @@ public final class RestoreCommand implements Callable<Integer> {
         try (ObjectStore target = ObjectStores.open(config.remoteStorage())) {
             RestorePlan plan = new NodeRestore(
                             config,
+                            NodeRuntime.SYSTEM,
+                            new NativeDriver(),
                             points,
                             target,
                             new NodeRestore.Options(!resumeRetention, partial, console::line),

@@ -3,11 +3,11 @@ package io.braid.log.remote;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.store.ObjectStore;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -43,7 +43,12 @@ public final class ShardObjects {
     record FileContent(Path file, long size) implements ObjectStore.Content {
         @Override
         public InputStream open() throws IOException {
-            return new FileInputStream(file.toFile());
+            return Files.newInputStream(file);
+        }
+
+        @Override
+        public ReadableByteChannel channel() throws IOException {
+            return FileChannel.open(file);
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.zip.CRC32C;
 
 /** An open file or directory on a simulated disk. It cannot be mapped, and its locks always succeed. */
 final class SimChannel extends FileChannel {
+    private static final int MAX_TRANSFER_BYTES = 64 << 10;
+
     private final SimFileSystem files;
     private final Path path;
     private final Inode inode;
@@ -34,6 +36,13 @@ final class SimChannel extends FileChannel {
         }
     }
 
+    /** Lets other threads run before an access, which is then atomic. They may close the channel or kill the process. */
+    private void await(SimDisk.Access access) throws IOException {
+        checkOpen();
+        files.disk.await(access);
+        checkOpen();
+    }
+
     private SimFile file() throws IOException {
         checkOpen();
         return (SimFile) inode;
@@ -48,7 +57,14 @@ final class SimChannel extends FileChannel {
 
     @Override
     public int read(ByteBuffer target, long at) throws IOException {
-        return file().read(target, at);
+        await(SimDisk.Access.READ);
+        int start = target.position();
+        int bytes = file().read(target.duplicate(), at);
+        if (bytes > 0) {
+            files.disk.onRead(path, target.slice(start, bytes));
+            target.position(start + bytes);
+        }
+        return bytes;
     }
 
     @Override
@@ -65,6 +81,7 @@ final class SimChannel extends FileChannel {
 
     @Override
     public int write(ByteBuffer source, long at) throws IOException {
+        await(SimDisk.Access.WRITE);
         SimFile file = writableFile();
         int bytes = source.remaining();
         if (bytes > 0) {
@@ -122,7 +139,7 @@ final class SimChannel extends FileChannel {
 
     @Override
     public void force(boolean metadata) throws IOException {
-        checkOpen();
+        await(SimDisk.Access.FSYNC);
         files.disk.admit("fsync " + path, 0);
         inode.force();
     }
@@ -151,8 +168,9 @@ final class SimChannel extends FileChannel {
     }
 
     @Override
-    public long transferTo(long from, long count, WritableByteChannel target) {
-        throw new UnsupportedOperationException();
+    public long transferTo(long from, long count, WritableByteChannel target) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(count, MAX_TRANSFER_BYTES));
+        return read(bytes, from) > 0 ? target.write(bytes.flip()) : 0;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.braid.simulation.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,21 @@ public final class SimDisk {
         FILL
     }
 
+    /** A fault of one read, which leaves the file intact. */
+    public enum ReadFault {
+        /** The read fails with an I/O error. */
+        FAIL,
+        /** The read returns a flipped bit. */
+        CORRUPT
+    }
+
+    /** An operation that can be slow. */
+    public enum Access {
+        READ,
+        WRITE,
+        FSYNC
+    }
+
     final SimDirectory root = new SimDirectory();
     private final RandomGenerator random;
     private final Consumer<String> trace;
@@ -33,6 +49,10 @@ public final class SimDisk {
     private Fault fault;
     private int changesLeft;
     private boolean failed;
+    private ReadFault readFault;
+    private int readsLeft;
+    private Consumer<Access> latency = access -> {};
+    private Runnable onKilled = () -> {};
 
     /** Creates an empty disk, which describes each change to {@code trace}. */
     public SimDisk(RandomGenerator random, Consumer<String> trace) {
@@ -44,6 +64,7 @@ public final class SimDisk {
     public Path mount() {
         mounted = new SimFileSystem(this);
         fault = null;
+        readFault = null;
         failed = false;
         return mounted.getPath("/");
     }
@@ -66,6 +87,22 @@ public final class SimDisk {
     public void strikeAfter(int changes, Fault next) {
         fault = next;
         changesLeft = changes;
+    }
+
+    /** Schedules a read fault after a number of successful reads, in place of any scheduled read fault. */
+    public void strikeAfterReads(int reads, ReadFault next) {
+        readFault = next;
+        readsLeft = reads;
+    }
+
+    /** Sets a callback that runs before each access. It may sleep while other threads use the disk or kill the process. */
+    public void useLatency(Consumer<Access> callback) {
+        latency = callback;
+    }
+
+    /** Sets a callback that runs on the thread that {@link Fault#KILL} strikes, after the mount has stopped working. */
+    public void onKilled(Runnable callback) {
+        onKilled = callback;
     }
 
     /** Kills the process. The page cache survives. */
@@ -91,10 +128,11 @@ public final class SimDisk {
         return capacityBytes != UNLIMITED;
     }
 
-    /** Restores the free space and cancels the scheduled fault. */
+    /** Restores the free space and cancels the scheduled faults. */
     public void heal() {
         capacityBytes = UNLIMITED;
         fault = null;
+        readFault = null;
     }
 
     /** Flips one bit of a file without any error, so that all later reads return corrupt data. */
@@ -109,6 +147,26 @@ public final class SimDisk {
 
     long freeBytes() {
         return Math.max(0, capacityBytes - root.usedBytes());
+    }
+
+    void await(Access access) {
+        latency.accept(access);
+    }
+
+    /** Applies a due read fault to the bytes that a read is about to return. */
+    void onRead(Path file, ByteBuffer bytes) throws IOException {
+        if (readFault == null || readsLeft-- > 0) {
+            return;
+        }
+        ReadFault due = readFault;
+        readFault = null;
+        trace.accept("read fault " + due + " in " + file);
+        if (due == ReadFault.FAIL) {
+            failed = true;
+            throw new IOException("Input/output error");
+        }
+        int at = random.nextInt(bytes.limit());
+        bytes.put(at, (byte) (bytes.get(at) ^ (1 << random.nextInt(Byte.SIZE))));
     }
 
     /** Admits a change that allocates {@code bytes}, or throws the error that prevents it. */
@@ -129,6 +187,7 @@ public final class SimDisk {
         switch (due) {
             case KILL -> {
                 kill();
+                onKilled.run();
                 throw new IOException("the process was killed");
             }
             case FAIL, FAIL_ONCE -> {

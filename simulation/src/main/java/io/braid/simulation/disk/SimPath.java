@@ -116,4 +116,15 @@ record SimPath(SimFileSystem files, Path syntax) implements Path {
     public WatchKey register(WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers) {
         throw new UnsupportedOperationException();
     }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof SimPath path && files.equals(path.files) && syntax.equals(path.syntax);
+    }
+
+    /** Ignores the identity of the mount, so that hash tables iterate in the same order in every run. */
+    @Override
+    public int hashCode() {
+        return syntax.hashCode();
+    }
 }

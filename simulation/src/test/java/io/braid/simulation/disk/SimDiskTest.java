@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.disk.DurableFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -65,5 +70,53 @@ class SimDiskTest {
         Path restarted = disk.mount();
         assertThatThrownBy(() -> Files.writeString(file, "b")).isInstanceOf(IOException.class);
         assertThat(Files.readString(restarted.resolve("file"))).isEqualTo("a");
+    }
+
+    @Test
+    void readFaultsStrikeOnceAndLeaveTheFileIntact() throws IOException {
+        SimDisk disk = new SimDisk(new SplittableRandom(1), change -> {});
+        byte[] bytes = {1, 2, 3};
+        Path file = Files.write(disk.mount().resolve("file"), bytes);
+
+        disk.strikeAfterReads(1, SimDisk.ReadFault.CORRUPT);
+        assertThat(Files.readAllBytes(file)).isEqualTo(bytes);
+        assertThat(Files.readAllBytes(file)).hasSameSizeAs(bytes).isNotEqualTo(bytes);
+        disk.strikeAfterReads(0, SimDisk.ReadFault.FAIL);
+        assertThatThrownBy(() -> Files.readAllBytes(file)).isInstanceOf(IOException.class);
+        assertThat(Files.readAllBytes(file)).isEqualTo(bytes);
+    }
+
+    @Test
+    void slowWriteOfAProcessThatDiesMeanwhileHasNoEffect() throws IOException {
+        SimDisk disk = new SimDisk(new SplittableRandom(1), change -> {});
+        Path file = disk.mount().resolve("file");
+        disk.useLatency(access -> disk.kill());
+
+        assertThatThrownBy(() -> Files.writeString(file, "a")).isInstanceOf(IOException.class);
+        assertThat(Files.size(disk.mount().resolve("file"))).isZero();
+    }
+
+    @Test
+    void killIsReportedAfterTheUnmount() {
+        SimDisk disk = new SimDisk(new SplittableRandom(1), change -> {});
+        Path file = disk.mount().resolve("file");
+        List<Boolean> mounted = new ArrayList<>();
+        disk.onKilled(() -> mounted.add(disk.isMounted()));
+        disk.strikeAfter(1, SimDisk.Fault.KILL);
+
+        assertThatThrownBy(() -> Files.writeString(file, "a")).isInstanceOf(IOException.class);
+        assertThat(mounted).containsExactly(false);
+    }
+
+    @Test
+    void rangeOfACopyIsTransferredToAChannel() throws IOException {
+        Path root = new SimDisk(new SplittableRandom(1), change -> {}).mount();
+        Path copy = Files.copy(Files.writeString(root.resolve("file"), "abcd"), root.resolve("copy"));
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+
+        try (FileChannel channel = FileChannel.open(copy)) {
+            assertThat(channel.transferTo(1, 2, Channels.newChannel(sent))).isEqualTo(2);
+        }
+        assertThat(sent.toByteArray()).containsExactly('b', 'c');
     }
 }

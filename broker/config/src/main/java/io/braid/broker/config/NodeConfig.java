@@ -2,6 +2,8 @@ package io.braid.broker.config;
 
 import io.braid.log.config.FlushMode;
 import io.braid.log.config.RewriteConfig;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,12 +192,26 @@ public record NodeConfig(
         return new NodeConfig(
                 identity(values),
                 listeners(values),
-                log(values),
+                log(values, FileSystems.getDefault()),
                 topics(values),
                 network(values),
                 requests(values),
                 replication(values),
-                quorum(values),
+                quorum(values, FileSystems.getDefault()),
+                values);
+    }
+
+    /** Returns the configuration with its data directories on another file system. */
+    public NodeConfig on(FileSystem files) {
+        return new NodeConfig(
+                node,
+                listeners,
+                log(values, files),
+                topics,
+                network,
+                requests,
+                replication,
+                quorum(values, files),
                 values);
     }
 
@@ -254,9 +270,9 @@ public record NodeConfig(
                 v.get(NodeKeys.ADMIN_LISTENER));
     }
 
-    private static Log log(ConfigValues v) {
+    private static Log log(ConfigValues v, FileSystem files) {
         return new Log(
-                v.get(NodeKeys.LOG_DIRS).stream().map(Path::of).toList(),
+                v.get(NodeKeys.LOG_DIRS).stream().map(files::getPath).toList(),
                 v.get(NodeKeys.FLUSH),
                 v.get(NodeKeys.LOG_FLUSH_BYTES),
                 v.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
@@ -322,13 +338,13 @@ public record NodeConfig(
                         v.get(ReplicationKeys.CATCH_UP_BYTES_PER_SECOND), v.get(ReplicationKeys.MOVE_MAX_CONCURRENT)));
     }
 
-    private static Quorum quorum(ConfigValues v) {
+    private static Quorum quorum(ConfigValues v, FileSystem files) {
         String directory = v.get(QuorumKeys.METADATA_LOG_DIR);
         RawSettings node = new RawSettings(v.given());
         return new Quorum(
                 RaftPorts.controllers(node),
                 RaftPorts.needDiscovery(node),
-                Path.of(directory.isEmpty() ? v.get(NodeKeys.LOG_DIRS).get(0) : directory),
+                files.getPath(directory.isEmpty() ? v.get(NodeKeys.LOG_DIRS).get(0) : directory),
                 v.get(QuorumKeys.ELECTION_TIMEOUT_MS),
                 v.get(QuorumKeys.REQUEST_TIMEOUT_MS),
                 v.get(QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS),

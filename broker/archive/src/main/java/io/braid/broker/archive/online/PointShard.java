@@ -10,6 +10,8 @@ import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.read.PartitionView;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
@@ -20,7 +22,6 @@ import io.braid.log.table.TransactionTable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -55,10 +56,10 @@ final class PointShard implements Closeable {
     }
 
     static PointShard open(RestoreNode node, OpenPoint point, int shardId) throws IOException {
-        PointShard shard =
-                new PointShard(shardId, Files.createTempDirectory(Files.createDirectories(node.scratch()), "shard-"));
+        PointShard shard = new PointShard(
+                shardId, node.scratch().resolve("shard-" + node.runtime().randomUuid()));
         try {
-            shard.load(point, node.reservedBytes());
+            shard.load(node, point);
             return shard;
         } catch (IOException | LogDirectoryException | RuntimeException e) {
             shard.close();
@@ -67,7 +68,7 @@ final class PointShard implements Closeable {
         }
     }
 
-    private void load(OpenPoint point, long reservedBytes) throws IOException, LogDirectoryException {
+    private void load(RestoreNode node, OpenPoint point) throws IOException, LogDirectoryException {
         PointId pointId = point.point().id();
         remote = new RemoteStorage(
                 point.store(),
@@ -77,9 +78,9 @@ final class PointShard implements Closeable {
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         LogConfig config = LogConfig.defaults()
                 .withRemote(remote)
-                .withMinFreeBytes(reservedBytes + CACHE_BYTES)
+                .withMinFreeBytes(node.reservedBytes() + CACHE_BYTES)
                 .withState(new StateBudget(STATE_BYTES), LogFormats.newest());
-        directory = LogDirectory.open(path, config, LogListener.NONE);
+        directory = LogDirectory.open(path, config, LogListener.NONE, SegmentStore.LOCAL, node.runtime(), node.disk());
         for (ShardBackup shard : point.point().shards()) {
             if (shard.shardId() == id) {
                 shard.install(point.store(), pointId, directory);
@@ -155,6 +156,6 @@ final class PointShard implements Closeable {
         Utils.closeQuietly(log, "the log of a restore point");
         Utils.closeQuietly(directory, "the directory of a restore point");
         Utils.closeQuietly(remote, "the cache of a restore point");
-        Utils.delete(path.toFile());
+        DurableFiles.deleteTree(path);
     }
 }

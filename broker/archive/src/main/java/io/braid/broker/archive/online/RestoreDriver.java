@@ -5,6 +5,7 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.Command;
 import io.braid.image.BrokerImage;
 import io.braid.image.Restore;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -18,7 +19,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +61,7 @@ final class RestoreDriver implements AutoCloseable {
     void cleanUp() {
         for (Path directory : node.logs().paths()) {
             try {
-                Utils.delete(directory.resolve(RestoreNode.SCRATCH_DIRECTORY).toFile());
+                DurableFiles.deleteTree(directory.resolve(RestoreNode.SCRATCH_DIRECTORY));
             } catch (IOException e) {
                 LOG.warn("event=restore_cleanup_failed reason=\"{}\"", e.toString());
             }

@@ -12,7 +12,9 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record RestoreNode(
         NodeConfig config,
+        NodeRuntime runtime,
+        DiskDriver disk,
         Optional<ObjectStore> store,
         MetadataSource metadata,
         TopicSettingsCache settings,

@@ -5,11 +5,12 @@ import io.braid.log.remote.StoredObject;
 import io.braid.log.store.DirectoryStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -52,7 +53,12 @@ public record ObjectCopy(Path scratch, String key, StoredObject object) implemen
 
     @Override
     public InputStream open() throws IOException {
-        return new FileInputStream(file().toFile());
+        return Files.newInputStream(file());
+    }
+
+    @Override
+    public ReadableByteChannel channel() throws IOException {
+        return FileChannel.open(file());
     }
 
     @Override

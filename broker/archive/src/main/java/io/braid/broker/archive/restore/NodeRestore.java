@@ -10,7 +10,9 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.controller.MetadataState;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -20,17 +22,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Restores one node. Every node derives the same metadata from the {@link RestorePlan} and installs its own replicas,
  * so the nodes do not communicate, and then start like a cluster after a full shutdown. A failed run can be repeated.
  *
+ * @param disk the driver for the directories of {@code config}
  * @param source the points to choose from; their store is only read
  * @param target the node's own store
  */
 public record NodeRestore(
-        NodeConfig config, RestorePoints source, ObjectStore target, Options options, Progress progress) {
+        NodeConfig config,
+        NodeRuntime runtime,
+        DiskDriver disk,
+        RestorePoints source,
+        ObjectStore target,
+        Options options,
+        Progress progress) {
     /**
      * The operator's choices.
      *
@@ -56,7 +64,7 @@ public record NodeRestore(
             Optional<RestorePlan> started = directories.startedPlan();
             String id = clusterId.isEmpty()
                     ? started.map(RestorePlan::clusterId)
-                            .orElse(Uuid.randomUuid().toString())
+                            .orElse(runtime.randomUuid().toString())
                     : clusterId;
             RestorePoint point = choosePoint(pointName, id);
             RestorePlan plan = new RestorePlan(id, point.id(), brokers, options.pausesRetention());
@@ -69,7 +77,7 @@ public record NodeRestore(
             MetadataState metadata = RestoredMetadata.of(
                     plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image, id, brokers);
             plan.claim(target);
-            directories.begin(plan);
+            directories.begin(plan, runtime, disk);
             restoreShards(point, plan, metadata.image(), directories);
             if (config.node().isController()) {
                 directories.writeMetadata(metadata);

@@ -8,6 +8,7 @@ import io.braid.image.ClusterImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.Catalog;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.remote.DamagedObject;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
@@ -20,14 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.Utils;
 
 /** Restores one replica and its archive. Blocks. */
 record ReplicaRestore(ArchiveCopy archive, ClusterImage image, ShardBackup shard, LogDirectory directory) {
     /** Returns a line for each range of missing offsets, which only a partial restore accepts. */
     List<String> run(boolean partial) throws IOException {
         Damage damage = new Damage(archive.source(), point());
-        Utils.delete(archive.scratch().toFile());
+        DurableFiles.deleteTree(archive.scratch());
         try {
             Catalog[] catalog = {null};
             damage.check(
@@ -61,7 +61,7 @@ record ReplicaRestore(ArchiveCopy archive, ClusterImage image, ShardBackup shard
             }
             return salvage(hasSnapshot, Optional.ofNullable(catalog[0]), damaged, damage);
         } finally {
-            Utils.delete(archive.scratch().toFile());
+            DurableFiles.deleteTree(archive.scratch());
         }
     }
 

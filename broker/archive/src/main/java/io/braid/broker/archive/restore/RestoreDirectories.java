@@ -7,7 +7,10 @@ import io.braid.log.LogDirectoryException;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
 import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.SegmentStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.InitialSnapshot;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -94,10 +97,11 @@ public final class RestoreDirectories implements AutoCloseable {
     }
 
     /** Locks and marks the directories. */
-    void begin(RestorePlan plan) throws IOException {
+    void begin(RestorePlan plan, NodeRuntime runtime, DiskDriver disk) throws IOException {
         for (Path path : config.log().directories()) {
             try {
-                logs.add(LogDirectory.open(path, LogConfig.defaults(), LogListener.NONE));
+                logs.add(LogDirectory.open(
+                        path, LogConfig.defaults(), LogListener.NONE, SegmentStore.LOCAL, runtime, disk));
             } catch (LogDirectoryException e) {
                 throw new IOException(e.getMessage(), e);
             }

@@ -1,0 +1,50 @@
+package io.braid.broker;
+
+import io.braid.broker.archive.store.ObjectStores;
+import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.log.config.LogConfig;
+import io.braid.log.disk.DiskDriver;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.write.NativeDriver;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The machine that a node runs on, which a simulation replaces. Immutable.
+ *
+ * @param files the file system of {@code log.dirs} and {@code metadata.log.dir}
+ * @param disk the driver for that file system
+ * @param bootId an id that changes whenever the machine loses its page cache, or an empty string if it is unknown
+ * @param stores opens the store of {@code remote.storage.url}, which the node closes
+ * @param logSizes adjusts the initial settings of the logs, so that a simulation can go below the configurable minimums
+ */
+public record NodePlatform(
+        NodeRuntime runtime,
+        FileSystem files,
+        DiskDriver disk,
+        String bootId,
+        Function<RemoteStorageSettings, ObjectStore> stores,
+        UnaryOperator<LogConfig> logSizes) {
+    /** The platform of a real node. */
+    public static final NodePlatform SYSTEM = new NodePlatform(
+            NodeRuntime.SYSTEM,
+            FileSystems.getDefault(),
+            new NativeDriver(),
+            systemBootId(),
+            ObjectStores::open,
+            UnaryOperator.identity());
+
+    private static String systemBootId() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).trim();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}
