@@ -95,9 +95,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
      * the leader before receiving the first entry.
      */
     private static List<Voter> votersWith(ControllerImage me, QuorumInfo info) {
-        List<Voter> voters = info.voters().stream()
-                .map(v -> new Voter(v.nodeId(), v.generation(), v.host(), v.port()))
-                .toList();
+        List<Voter> voters = info.voters().stream().map(Voter::of).toList();
         return voters.stream().anyMatch(v -> v.sameMember(Voter.of(me))) ? voters : List.of();
     }
 

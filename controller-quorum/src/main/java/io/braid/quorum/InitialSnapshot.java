@@ -3,11 +3,14 @@ package io.braid.quorum;
 import io.braid.controller.MetadataState;
 import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.MD5FileUtil;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /** Prepares an empty metadata directory so that its controller starts from a given state. Stateless; blocks. */
 public final class InitialSnapshot {
@@ -17,16 +20,21 @@ public final class InitialSnapshot {
 
     /** Writes a snapshot without a log. All controllers must get the same state; their configuration lists the voters. */
     public static void write(MetadataState state, Path directory) throws IOException {
-        Path group = directory.resolve(RaftSetup.GROUP.getUuid().toString());
-        Path snapshots = Files.createDirectories(group.resolve("sm"));
-        Path file = snapshots.resolve(SimpleStateMachineStorage.getSnapshotFileName(
-                TERM, state.image().version()));
+        String name = "snapshot." + TERM + "_" + state.image().version();
+        Path file = Files.createDirectories(RaftDirectory.snapshots(directory)).resolve(name);
         SnapshotFiles.write(state, file);
-        MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
-        Path current = Files.createDirectories(group.resolve("current"));
-        DurableFiles.writeAtomically(current.resolve("raft-meta"), "term=" + TERM + "\nvotedFor=\n");
-        for (Path changed : List.of(snapshots, group, directory)) {
-            DurableFiles.force(changed);
+        DurableFiles.writeAtomically(file.resolveSibling(name + ".md5"), md5(file) + " *" + name + "\n");
+        RaftDirectory.format(directory, TERM);
+    }
+
+    /** Returns the checksum that Ratis verifies when it transfers the snapshot. */
+    private static String md5(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            MessageDigest digest = MessageDigest.getInstance("MD5");
+            in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            return HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IOException("this JVM does not provide MD5, which metadata snapshots require", e);
         }
     }
 }

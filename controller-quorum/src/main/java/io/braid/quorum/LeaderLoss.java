@@ -111,7 +111,7 @@ final class LeaderLoss implements RaftInterceptor {
             if (peer == null
                     || !division.getInfo().isAlive()
                     || division.getInfo().getCurrentTerm() != term
-                    || isListening(Voter.of(peer))) {
+                    || isListening(RaftSetup.voter(peer))) {
                 return;
             }
             Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();

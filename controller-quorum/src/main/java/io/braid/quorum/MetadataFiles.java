@@ -42,10 +42,6 @@ final class MetadataFiles {
 
     private MetadataFiles() {}
 
-    private static Path current(QuorumConfig config) {
-        return config.directory().resolve(RaftSetup.GROUP.getUuid().toString()).resolve("current");
-    }
-
     /**
      * Checks the files before Ratis reads them. The file with the term and vote must exist, and the file with the
      * voters must be valid. If the latter is missing, the voters from the configuration or the log apply. Both files
@@ -54,8 +50,8 @@ final class MetadataFiles {
      * @throws IOException with a one-line message that names the file
      */
     static void check(QuorumConfig config) throws IOException {
-        Path current = current(config);
-        if (!RaftSetup.formatted(config.directory())) {
+        Path current = RaftDirectory.current(config.directory());
+        if (!RaftDirectory.formatted(config.directory())) {
             // Leftovers of an interrupted first start, or of a deleted log.
             FileUtils.deleteFully(current.getParent().toFile());
             Files.deleteIfExists(config.directory().resolve(END_FILE));
@@ -113,7 +109,7 @@ final class MetadataFiles {
             return false; // malformed
         }
         boolean alone = config.voters().size() == 1;
-        ByteString self = config.self().toPeer().getId().toByteString();
+        ByteString self = RaftSetup.peer(config.self()).getId().toByteString();
         return entry.hasConfigurationEntry()
                 && entry.getConfigurationEntry().getPeersCount() > 0
                 && entry.getConfigurationEntry().getPeersList().stream()
@@ -195,7 +191,7 @@ final class MetadataFiles {
 
     /** Returns the log directory with the names of its first few files. */
     private static String logFiles(QuorumConfig config) {
-        Path current = current(config);
+        Path current = RaftDirectory.current(config.directory());
         try (Stream<Path> files = Files.list(current)) {
             String names = files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("log_"))

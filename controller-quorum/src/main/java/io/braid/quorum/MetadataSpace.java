@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * but not created. Once that space is exhausted too, commands are rejected before they are written. Thread-safe; a
  * check takes microseconds.
  */
-final class MetadataSpace {
+public final class MetadataSpace {
     static final String RESERVE_FILE = "reserve";
 
     /** Enough for thousands of entries, plus Ratis's segment preallocation. */
@@ -40,7 +40,7 @@ final class MetadataSpace {
     private long free;
 
     /** Creates the directory if necessary and runs the first check. */
-    MetadataSpace(Path directory) throws IOException {
+    public MetadataSpace(Path directory) throws IOException {
         Files.createDirectories(directory);
         this.directory = directory;
         this.store = Files.getFileStore(directory);
@@ -49,7 +49,7 @@ final class MetadataSpace {
     }
 
     /** Releases or reacquires the reserve. Call it about once per second. */
-    synchronized void check() throws IOException {
+    public synchronized void check() throws IOException {
         free = store.getUsableSpace();
         if (reserved && free < LOW_SPACE_BYTES) {
             reserved = false;

@@ -1,16 +1,13 @@
 package io.braid.quorum;
 
 import io.braid.controller.CommandCodec;
+import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
-import io.braid.controller.Proposal;
-import io.braid.image.ClusterImage;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -30,36 +27,17 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 
-/** Adapts the metadata state machine to Ratis. Only Ratis's apply thread changes {@link #state}; any may read it. */
+/** Adapts a {@link MetadataReplica} to Ratis, which applies entries on one thread and reports events on any. */
 final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotStorage snapshots;
-    private final List<QuorumListener> listeners = new CopyOnWriteArrayList<>();
+    private final MetadataReplica replica;
     private final Map<Long, Submission> submissions = new ConcurrentHashMap<>();
-    private final QuorumNode.FatalListener fatal;
-    private volatile MetadataState state = MetadataState.EMPTY;
-    private volatile boolean leads;
     private volatile boolean closing;
     private volatile boolean outside;
 
-    MetadataStateMachine(int snapshotEntries, QuorumNode.FatalListener fatal) {
+    MetadataStateMachine(int snapshotEntries, MetadataReplica replica) {
         this.snapshots = new SnapshotStorage(snapshotEntries);
-        this.fatal = fatal;
-    }
-
-    MetadataState state() {
-        return state;
-    }
-
-    boolean leads() {
-        return leads;
-    }
-
-    void addListener(QuorumListener listener) {
-        listeners.add(listener);
-    }
-
-    void removeListener(QuorumListener listener) {
-        listeners.remove(listener);
+        this.replica = replica;
     }
 
     /** Registers a write from this controller. Only registered writes are accepted into the log. */
@@ -82,7 +60,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         outside = false;
-        state = MetadataState.EMPTY;
+        replica.clear();
         setLastAppliedTermIndex(TermIndex.INITIAL_VALUE);
         getLifeCycle()
                 .startAndTransition(
@@ -123,10 +101,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         SingleFileSnapshotInfo snapshot = snapshots.getLatestSnapshot();
         if (snapshot != null) {
-            MetadataState loaded = snapshots.load(snapshot, state.image());
+            MetadataState loaded = snapshots.load(snapshot, replica.state().image());
             setLastAppliedTermIndex(snapshot.getTermIndex());
-            state = loaded;
-            listeners.forEach(listener -> listener.onReplaced(loaded.image()));
+            replica.install(loaded);
         }
     }
 
@@ -155,25 +132,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         LogEntryProto entry = context.getLogEntry();
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         Submission submission = context.getStateMachineContext() instanceof Submission s ? s : null;
-        try {
-            Proposal proposal = submission != null ? submission.proposal() : CommandCodec.decode(data.toByteArray());
-            MetadataState before = state;
-            MetadataState.Applied applied = before.apply(entry.getIndex(), proposal);
-            state = applied.state();
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-            snapshots.onApplied(data.size());
-            if (submission != null) {
-                submission.done(applied.result());
-            }
-            if (!applied.records().isEmpty()) {
-                ClusterImage image = applied.state().image();
-                listeners.forEach(listener -> listener.onApplied(before.image(), image, applied.records()));
-            }
-            return CompletableFuture.completedFuture(Message.EMPTY);
-        } catch (RuntimeException | Error e) {
-            fatal.onFatal("metadata entry " + entry.getIndex() + " cannot be applied: " + e.getMessage(), e);
-            throw e;
+        CommandResult result = replica.apply(
+                entry.getIndex(),
+                () -> submission != null ? submission.proposal() : CommandCodec.decode(data.toByteArray()));
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        snapshots.onApplied(data.size());
+        if (submission != null) {
+            submission.done(result);
         }
+        return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /**
@@ -185,37 +152,31 @@ final class MetadataStateMachine extends BaseStateMachine {
         long completed = snapshots.takeCompleted();
         TermIndex at = getLastAppliedTermIndex();
         if (snapshots.due() && at != null && at.getIndex() >= 0) {
-            snapshots.request(state, at);
+            snapshots.request(replica.state(), at);
         }
         return completed;
     }
 
     @Override
     public void notifyLeaderReady() {
-        leads = true;
-        listeners.forEach(QuorumListener::onLeading);
+        replica.onLeading();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
         if (!member.getPeerId().equals(newLeader)) {
-            stopLeading();
+            replica.onNotLeading();
         }
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        stopLeading();
-    }
-
-    private void stopLeading() {
-        leads = false;
-        listeners.forEach(QuorumListener::onNotLeading);
+        replica.onNotLeading();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        fatal.onFatal("the metadata log cannot be written: " + cause.getMessage(), cause);
+        replica.onFatal("the metadata log cannot be written: " + cause.getMessage(), cause);
     }
 
     @Override
@@ -235,7 +196,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Reports a fatal error unless the member was closed intentionally. Callable from any thread. */
     void onClosed() {
         if (!closing) {
-            fatal.onFatal(
+            replica.onFatal(
                     "the metadata quorum member closed unexpectedly", new IllegalStateException("division closed"));
         }
     }

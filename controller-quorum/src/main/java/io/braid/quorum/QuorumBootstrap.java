@@ -53,7 +53,7 @@ public final class QuorumBootstrap {
 
     /** Returns whether this controller has neither joined a quorum nor claimed a generation in one. */
     static boolean blank(Path directory) {
-        return !RaftSetup.formatted(directory) && !Files.exists(directory.resolve(ControllerIdentity.FILE_NAME));
+        return !RaftDirectory.formatted(directory) && !Files.exists(directory.resolve(ControllerIdentity.FILE_NAME));
     }
 
     /**
@@ -76,7 +76,7 @@ public final class QuorumBootstrap {
      */
     public Start await(Duration timeout) throws IOException, InterruptedException {
         OptionalInt claimed = ControllerIdentity.read(directory, nodeId);
-        if (RaftSetup.formatted(directory)) {
+        if (RaftDirectory.formatted(directory)) {
             int generation = claimed.orElse(0);
             return begin(generation, generation == 0 ? first() : List.of());
         }

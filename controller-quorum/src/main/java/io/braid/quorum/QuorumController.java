@@ -90,7 +90,11 @@ public final class QuorumController implements AutoCloseable {
      * @throws IOException with a one-line message if the controller cannot or must not start
      */
     public static QuorumController start(
-            Settings settings, EventLoopGroup group, NetworkListener network, QuorumNode.FatalListener fatal)
+            Settings settings,
+            RaftMember.Factory members,
+            EventLoopGroup group,
+            NetworkListener network,
+            QuorumNode.FatalListener fatal)
             throws IOException, InterruptedException {
         List<ControllerImage> controllers = settings.service().controllers();
         int nodeId = settings.raft().self().nodeId();
@@ -134,7 +138,7 @@ public final class QuorumController implements AutoCloseable {
                         raft.tls());
             }
             QuorumConfig config = raft;
-            node = Uninterrupted.call(() -> QuorumNode.start(config, fatal));
+            node = Uninterrupted.call(() -> QuorumNode.start(config, members, fatal));
             ControllerService service =
                     new ControllerService(node, settings.service().withControllers(controllers));
             server.serve(service);

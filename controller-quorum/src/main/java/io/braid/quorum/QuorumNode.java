@@ -17,52 +17,31 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * One voter of the metadata quorum. Thread-safe. Reads go directly to its state machine. Writes go through the Raft log
  * in process, and only while this controller is the leader.
  */
 public final class QuorumNode implements AutoCloseable {
-    private static final long HAND_OVER_MS = 1_000;
+
     /** A voter that has responded within this time is considered running. */
     private static final long RUNNING_MS = 2_000;
 
     private final QuorumConfig config;
-    private final MetadataStateMachine stateMachine;
-    private final RaftServer server;
-    private final RaftView view;
+    private final MetadataReplica replica;
     private final MetadataSpace space;
-    private final MemberWatch watch;
+    private final RaftMember member;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> clustered = new CompletableFuture<>();
-    private final ClientId raftClient = ClientId.randomId();
-    private final AtomicLong callIds = new AtomicLong();
     private final OwnCommands ownCommands = new OwnCommands(Uuid.randomUuid());
 
-    private QuorumNode(QuorumConfig config, MetadataSpace space, FatalListener fatal) throws IOException {
+    private QuorumNode(QuorumConfig config, RaftMember.Factory raft, FatalListener fatal) throws IOException {
         this.config = config;
-        this.space = space;
-        AtomicBoolean reported = new AtomicBoolean();
-        this.stateMachine = new MetadataStateMachine(config.snapshotEntries(), (reason, cause) -> {
-            if (reported.compareAndSet(false, true)) {
-                fatal.onFatal(reason, cause);
-            }
-        });
-        stateMachine.addListener(new QuorumListener() {
+        this.space = new MetadataSpace(config.directory()); // first, because the start may need the reserve
+        this.replica = new MetadataReplica(fatal);
+        replica.addListener(new QuorumListener() {
             @Override
             public void onLeading() {
                 ready.complete(null);
@@ -80,10 +59,7 @@ public final class QuorumNode implements AutoCloseable {
                 }
             }
         });
-        this.server = RaftSetup.newServer(config, stateMachine);
-        this.view = new RaftView(server, config.self());
-        this.watch =
-                new MemberWatch(server, stateMachine::isOutside, config.directory(), space, stateMachine::onClosed);
+        this.member = raft.start(config, replica, space);
     }
 
     /**
@@ -93,27 +69,14 @@ public final class QuorumNode implements AutoCloseable {
      * @param fatal notified once, with the reason, if this controller fails and the process must exit
      * @throws IOException if the directory or the port is unusable, or the directory's contents are corrupt
      */
+    public static QuorumNode start(QuorumConfig config, RaftMember.Factory raft, FatalListener fatal)
+            throws IOException {
+        return new QuorumNode(config, raft, fatal);
+    }
+
+    /** Starts the node on Apache Ratis. */
     public static QuorumNode start(QuorumConfig config, FatalListener fatal) throws IOException {
-        MetadataSpace space = new MetadataSpace(config.directory()); // first, because the start may need the reserve
-        MetadataFiles.check(config);
-        QuorumNode node;
-        try {
-            node = new QuorumNode(config, space, fatal);
-        } catch (CompletionException | IllegalStateException e) {
-            throw MetadataFiles.explain(config, e);
-        }
-        try {
-            node.server.start();
-            MetadataFiles.checkEnd(config, node.server.getDivision(RaftSetup.GROUP));
-            node.watch.start();
-        } catch (CompletionException | IllegalStateException e) {
-            node.abortStart();
-            throw MetadataFiles.explain(config, e);
-        } catch (IOException | RuntimeException e) {
-            node.abortStart();
-            throw e;
-        }
-        return node;
+        return start(config, RaftMember.RATIS, fatal);
     }
 
     /** Returns a future that completes when this controller first leads and has applied all committed entries. */
@@ -131,17 +94,17 @@ public final class QuorumNode implements AutoCloseable {
      * leadership meanwhile, so the command may have been applied; resending it with the same id is safe.
      */
     public CompletableFuture<CommandResult> submit(Proposal proposal) {
-        if (!stateMachine.leads()) {
+        if (!replica.leads()) {
             return CompletableFuture.completedFuture(notController());
         }
         Optional<CommandResult> rejection = Admission.rejection(proposal.command(), image())
-                .or(() -> Admission.rejectionOfCredentials(proposal, stateMachine.state()))
+                .or(() -> Admission.rejectionOfCredentials(proposal, replica.state()))
                 .or(() -> space.rejection(proposal.command()));
         if (rejection.isPresent()) {
             return CompletableFuture.completedFuture(rejection.get());
         }
         if (proposal.command().validateOnly()) {
-            return CompletableFuture.completedFuture(stateMachine.state().preview(proposal.command()));
+            return CompletableFuture.completedFuture(replica.state().preview(proposal.command()));
         }
         byte[] bytes = CommandCodec.encode(proposal);
         if (bytes.length > Limits.MAX_COMMAND_BYTES) {
@@ -150,29 +113,7 @@ public final class QuorumNode implements AutoCloseable {
                     "the command has " + bytes.length + " bytes, which exceeds the limit of "
                             + Limits.MAX_COMMAND_BYTES));
         }
-        long callId = callIds.incrementAndGet();
-        Submission submission = new Submission(proposal);
-        stateMachine.announce(callId, submission);
-        return send(callId, bytes).handle((reply, failure) -> {
-            stateMachine.forget(callId);
-            CommandResult result = submission.result();
-            return failure == null && reply.isSuccess() && result != null ? result : notController();
-        });
-    }
-
-    private CompletableFuture<RaftClientReply> send(long callId, byte[] bytes) {
-        try {
-            return server.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                    .setClientId(raftClient)
-                    .setServerId(server.getId())
-                    .setGroupId(RaftSetup.GROUP)
-                    .setCallId(callId)
-                    .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes)))
-                    .setType(RaftClientRequest.writeRequestType())
-                    .build());
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return member.append(proposal, bytes).thenApply(result -> result.orElseGet(QuorumNode::notController));
     }
 
     /** Proposes a command that originates from this controller, with a new request id. */
@@ -181,31 +122,31 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     MetadataState state() {
-        return stateMachine.state();
+        return replica.state();
     }
 
     public ClusterImage image() {
-        return stateMachine.state().image();
+        return replica.state().image();
     }
 
     /** Returns whether this controller is the leader and has applied all previously committed entries. */
     public boolean leads() {
-        return stateMachine.leads();
+        return replica.leads();
     }
 
     /** Returns the quorum as this controller sees it, without brokers. */
     public QuorumInfo info() {
-        return view.info();
+        return member.info();
     }
 
     /** Returns the leader's node id, or -1 if unknown. */
     int leaderId() {
-        return view.leaderId();
+        return member.leaderId();
     }
 
     /** Returns whether this member has never accepted an entry, because its new cluster has no leader yet. */
     public boolean blank() {
-        return !config.voters().isEmpty() && view.blank();
+        return !config.voters().isEmpty() && member.blank();
     }
 
     /** Returns this controller's identity and Raft address. */
@@ -214,7 +155,7 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     List<Voter> voters() {
-        return view.voters();
+        return info().voters().stream().map(Voter::of).toList();
     }
 
     /** Returns the minimum election timeout. A leader hears from its voters at least that often. */
@@ -222,26 +163,9 @@ public final class QuorumNode implements AutoCloseable {
         return config.electionTimeoutMin();
     }
 
-    /**
-     * Changes the voters. Completes with true once any new voter has caught up, or with false if the change fails, for
-     * example because this controller is not the leader.
-     */
+    /** See {@link RaftMember#setVoters}. */
     CompletableFuture<Boolean> setVoters(List<Voter> voters) {
-        try {
-            return server.setConfigurationAsync(new SetConfigurationRequest(
-                            raftClient,
-                            server.getId(),
-                            RaftSetup.GROUP,
-                            callIds.incrementAndGet(),
-                            SetConfigurationRequest.Arguments.newBuilder()
-                                    .setServersInNewConf(
-                                            voters.stream().map(Voter::toPeer).toList())
-                                    .setMode(SetConfigurationRequest.Mode.SET_UNCONDITIONALLY)
-                                    .build()))
-                    .handle((reply, failure) -> failure == null && reply.isSuccess());
-        } catch (IOException e) {
-            return CompletableFuture.completedFuture(false);
-        }
+        return member.setVoters(voters);
     }
 
     /** Returns whether this controller is so low on disk space that another should take over. */
@@ -254,28 +178,17 @@ public final class QuorumNode implements AutoCloseable {
         return info().voters().stream()
                 .filter(v -> v.nodeId() != self().nodeId() && v.silentMs() >= 0 && v.silentMs() < RUNNING_MS)
                 .max(Comparator.comparingLong(QuorumInfo.VoterInfo::logEndIndex))
-                .map(v -> new Voter(v.nodeId(), v.generation(), v.host(), v.port()));
+                .map(Voter::of);
     }
 
     /** Transfers leadership to another voter. Completes with whether the transfer succeeded. */
     CompletableFuture<Boolean> handOver(Voter to) {
-        try {
-            return server.transferLeadershipAsync(new TransferLeadershipRequest(
-                            raftClient,
-                            server.getId(),
-                            RaftSetup.GROUP,
-                            callIds.incrementAndGet(),
-                            to.toPeer().getId(),
-                            HAND_OVER_MS))
-                    .handle((reply, failure) -> failure == null && reply.isSuccess());
-        } catch (IOException e) {
-            return CompletableFuture.completedFuture(false);
-        }
+        return member.handOver(to);
     }
 
     /** Adds a listener, and notifies it of the current image and of this controller's leadership, if any. */
     void addListener(QuorumListener listener) {
-        stateMachine.addListener(listener);
+        replica.addListener(listener);
         listener.onReplaced(image());
         if (leads()) {
             listener.onLeading();
@@ -283,34 +196,16 @@ public final class QuorumNode implements AutoCloseable {
     }
 
     void removeListener(QuorumListener listener) {
-        stateMachine.removeListener(listener);
-    }
-
-    /** Releases the resources of a failed start. */
-    private void abortStart() throws IOException {
-        stateMachine.onClosing();
-        watch.close();
-        CacheEviction.end(server);
-        server.close();
+        replica.removeListener(listener);
     }
 
     /** Stops the node, after a snapshot if many entries were applied since the last one. Blocks. */
     @Override
     public void close() {
-        stateMachine.onClosing();
-        watch.close();
-        LogWriterWakeup writerEnd = LogWriterWakeup.of(server);
         try {
-            Optional<TermIndex> end = view.lastCommitted();
-            CacheEviction.end(server);
-            server.close();
-            if (end.isPresent()) {
-                MetadataFiles.writeEnd(config, end.get());
-            }
+            member.close();
         } catch (IOException e) {
             throw new UncheckedIOException("the metadata quorum did not stop cleanly", e);
-        } finally {
-            writerEnd.forget();
         }
     }
 

@@ -1,17 +1,13 @@
 package io.braid.quorum;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -37,9 +33,7 @@ final class RaftSetup {
     private static final SizeInBytes SEGMENT =
             SizeInBytes.valueOf(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 256));
 
-    /** The id of the cluster's only Raft group. It is fixed, because it is needed before the cluster has an id. */
-    static final RaftGroupId GROUP =
-            RaftGroupId.valueOf(UUID.nameUUIDFromBytes("braid-metadata".getBytes(StandardCharsets.UTF_8)));
+    static final RaftGroupId GROUP = RaftGroupId.valueOf(RaftDirectory.GROUP_ID);
 
     private static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf("16MB");
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("17MB");
@@ -62,7 +56,7 @@ final class RaftSetup {
         ExitUtils.disableSystemExit();
         GRPC_LOGGER.setLevel(Level.WARNING);
         Files.createDirectories(config.directory());
-        List<RaftPeer> peers = config.voters().stream().map(Voter::toPeer).toList();
+        List<RaftPeer> peers = config.voters().stream().map(RaftSetup::peer).toList();
         // A standalone node loads no gRPC classes.
         List<RaftInterceptor> interceptors = config.networked()
                 ? List.of(
@@ -71,33 +65,35 @@ final class RaftSetup {
                         new LeaderLoss())
                 : List.of();
         RaftServer server = RaftServer.newBuilder()
-                .setServerId(config.self().toPeer().getId())
+                .setServerId(peer(config.self()).getId())
                 .setGroup(RaftGroup.valueOf(GROUP, peers))
                 .setStateMachine(stateMachine)
                 .setProperties(properties(config))
                 .setParameters(parameters(config, interceptors))
-                .setOption(formatted(config.directory()) ? StartupOption.RECOVER : StartupOption.FORMAT)
+                .setOption(RaftDirectory.formatted(config.directory()) ? StartupOption.RECOVER : StartupOption.FORMAT)
                 .build();
         interceptors.forEach(i -> i.serve(server));
         return server;
     }
 
-    /**
-     * Returns whether the directory contains a Raft log, even an empty one. An interrupted first start leaves only
-     * empty directories or an unfinished file.
-     */
-    static boolean formatted(Path directory) {
-        Path group = directory.resolve(GROUP.getUuid().toString());
-        if (!Files.isDirectory(group)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.walk(group)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> file.getFileName().toString())
-                    .anyMatch(name -> !name.equals("in_use.lock") && !name.endsWith(".tmp"));
-        } catch (IOException | UncheckedIOException e) {
-            return true; // the directory is being written, or is unreadable, which Ratis reports on opening it
-        }
+    static RaftPeer peer(Voter voter) {
+        return RaftPeer.newBuilder()
+                .setId(voter.peerId())
+                .setAddress(voter.host() + ":" + voter.port())
+                .build();
+    }
+
+    /** The inverse of {@link #peer}. */
+    static Voter voter(RaftPeer peer) {
+        String id = peer.getId().toString();
+        String address = peer.getAddress();
+        int dash = id.indexOf('-');
+        int colon = address.lastIndexOf(':');
+        return new Voter(
+                Integer.parseInt(dash < 0 ? id : id.substring(0, dash)),
+                dash < 0 ? 0 : Integer.parseInt(id.substring(dash + 1)),
+                address.substring(0, colon),
+                Integer.parseInt(address.substring(colon + 1)));
     }
 
     /**

@@ -27,11 +27,11 @@ final class RaftView {
     }
 
     /** Returns the voters of the latest configuration in node id order, or an empty list if they are unavailable. */
-    List<Voter> voters() {
+    private List<Voter> voters() {
         try {
             List<Voter> voters = new ArrayList<>();
             for (RaftPeer peer : division().getRaftConf().getCurrentPeers()) {
-                voters.add(Voter.of(peer));
+                voters.add(RaftSetup.voter(peer));
             }
             voters.sort(Comparator.comparingInt(Voter::nodeId).thenComparingInt(Voter::generation));
             return voters;

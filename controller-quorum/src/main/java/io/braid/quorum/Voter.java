@@ -1,8 +1,8 @@
 package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.Objects;
-import org.apache.ratis.protocol.RaftPeer;
 
 /**
  * A member of the quorum.
@@ -21,24 +21,8 @@ public record Voter(int nodeId, int generation, String host, int port) {
         return new Voter(controller.nodeId(), controller.generation(), controller.host(), controller.raftPort());
     }
 
-    /** The inverse of {@link #toPeer}. */
-    static Voter of(RaftPeer peer) {
-        String id = peer.getId().toString();
-        String address = peer.getAddress();
-        int dash = id.indexOf('-');
-        int colon = address.lastIndexOf(':');
-        return new Voter(
-                Integer.parseInt(dash < 0 ? id : id.substring(0, dash)),
-                dash < 0 ? 0 : Integer.parseInt(id.substring(dash + 1)),
-                address.substring(0, colon),
-                Integer.parseInt(address.substring(colon + 1)));
-    }
-
-    RaftPeer toPeer() {
-        return RaftPeer.newBuilder()
-                .setId(peerId())
-                .setAddress(host + ":" + port)
-                .build();
+    static Voter of(QuorumInfo.VoterInfo voter) {
+        return new Voter(voter.nodeId(), voter.generation(), voter.host(), voter.port());
     }
 
     /** Returns the member's id in the Raft group. */
@@ -46,7 +30,8 @@ public record Voter(int nodeId, int generation, String host, int port) {
         return generation == 0 ? Integer.toString(nodeId) : nodeId + "-" + generation;
     }
 
-    boolean sameMember(Voter other) {
+    /** Compares identities and ignores addresses, which may change. */
+    public boolean sameMember(Voter other) {
         return nodeId == other.nodeId && generation == other.generation;
     }
 }

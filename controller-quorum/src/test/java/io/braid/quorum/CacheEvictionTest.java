@@ -22,7 +22,8 @@ class CacheEvictionTest {
         Voter self = new Voter(Integer.parseInt(ID), 0, "127.0.0.1", TestQuorum.freePort());
         QuorumConfig config = new QuorumConfig(
                 self, List.of(self), "127.0.0.1", directory, Duration.ofSeconds(2), Duration.ofSeconds(4), 50);
-        try (RaftServer server = RaftSetup.newServer(config, new MetadataStateMachine(1, TestClusters::unexpected))) {
+        try (RaftServer server = RaftSetup.newServer(
+                config, new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected)))) {
             server.start();
             assertThat(evicts()).isTrue();
 

@@ -29,7 +29,8 @@ class MemberWatchTest {
     @Test
     void memberThatClosesSilentlyIsReported() throws Exception {
         QuorumConfig config = QuorumConfig.single(1, "127.0.0.1", 0, directory);
-        MetadataStateMachine stateMachine = new MetadataStateMachine(1, TestClusters::unexpected);
+        MetadataReplica replica = new MetadataReplica(TestClusters::unexpected);
+        MetadataStateMachine stateMachine = new MetadataStateMachine(1, replica);
         CompletableFuture<Void> closed = new CompletableFuture<>();
         try (RaftServer server = RaftSetup.newServer(config, stateMachine);
                 MemberWatch watch = new MemberWatch(
@@ -40,7 +41,7 @@ class MemberWatchTest {
                         () -> closed.complete(null))) {
             server.start();
             watch.start();
-            TestQuorum.await("the member is not the leader", stateMachine::leads);
+            TestQuorum.await("the member is not the leader", replica::leads);
             assertThat(closed).isNotDone();
             server.getDivision(RaftSetup.GROUP).close(); // as Ratis does after an internal error
             closed.get(60, TimeUnit.SECONDS);
@@ -56,7 +57,7 @@ class MemberWatchTest {
         Voter self = new Voter(1, 7, "127.0.0.1", TestQuorum.freePort());
         QuorumConfig config = new QuorumConfig(
                 self, List.of(), "127.0.0.1", directory, Duration.ofMillis(100), Duration.ofMillis(200), 50);
-        MetadataStateMachine stateMachine = new MetadataStateMachine(1, TestClusters::unexpected);
+        MetadataStateMachine stateMachine = new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected));
         List<Exception> failures = new CopyOnWriteArrayList<>();
         AtomicInteger checks = new AtomicInteger();
         try (RaftServer server = RaftSetup.newServer(config, stateMachine);

@@ -32,7 +32,7 @@ class NewVoterUnblockerTest {
         try (RaftServer member = started(fresh, List.of());
                 RaftServer other = started(candidate, List.of(candidate, leader))) {
             TestQuorum.await("the member accepts no entry", () -> takes(member, oldVoters(leader, candidate, fresh)));
-            other.getServerRpc().addRaftPeers(List.of(fresh.toPeer()));
+            other.getServerRpc().addRaftPeers(List.of(RaftSetup.peer(fresh)));
             TestQuorum.await("the member does not vote", () -> votes(other, candidate, fresh));
         }
     }
@@ -46,7 +46,8 @@ class NewVoterUnblockerTest {
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(4),
                 50);
-        RaftServer server = RaftSetup.newServer(config, new MetadataStateMachine(1, TestClusters::unexpected));
+        RaftServer server =
+                RaftSetup.newServer(config, new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected)));
         server.start();
         return server;
     }
@@ -69,8 +70,8 @@ class NewVoterUnblockerTest {
                         .setTerm(1)
                         .setIndex(0)
                         .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                                .addPeers(leader.toPeer().getRaftPeerProto())
-                                .addPeers(candidate.toPeer().getRaftPeerProto())))
+                                .addPeers(RaftSetup.peer(leader).getRaftPeerProto())
+                                .addPeers(RaftSetup.peer(candidate).getRaftPeerProto())))
                 .build();
     }
 
@@ -91,8 +92,8 @@ class NewVoterUnblockerTest {
 
     private static RaftRpcRequestProto request(Voter from, Voter to) {
         return ClientProtoUtils.toRaftRpcRequestProtoBuilder(
-                        RaftGroupMemberId.valueOf(from.toPeer().getId(), RaftSetup.GROUP),
-                        to.toPeer().getId())
+                        RaftGroupMemberId.valueOf(RaftSetup.peer(from).getId(), RaftSetup.GROUP),
+                        RaftSetup.peer(to).getId())
                 .build();
     }
 }

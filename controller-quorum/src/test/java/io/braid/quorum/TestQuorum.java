@@ -155,6 +155,7 @@ final class TestQuorum implements AutoCloseable {
                                 image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF)),
                         bootstrapTimeout,
                         ConnectOptions.DEFAULT),
+                RaftMember.RATIS,
                 group,
                 NetworkListener.NONE,
                 (reason, cause) -> {

@@ -248,7 +248,14 @@ public final class BraidNode implements AutoCloseable {
             }
             OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
-                    config, heap, security.peers(), directory, controllerLoops, metrics.requests(), this::onFatal));
+                    config,
+                    platform,
+                    heap,
+                    security.peers(),
+                    directory,
+                    controllerLoops,
+                    metrics.requests(),
+                    this::onFatal));
             quorumGauges(metrics);
             metrics.balancer().bind(controller.balancer());
         } else {

@@ -57,6 +57,7 @@ final class ControllerRole implements AutoCloseable {
      */
     static ControllerRole start(
             NodeConfig config,
+            NodePlatform platform,
             HeapShares heap,
             ClusterTls.Ports tls,
             Path directory,
@@ -76,6 +77,7 @@ final class ControllerRole implements AutoCloseable {
                         tls.controllers().options(),
                         seeds(config.quorum()),
                         tools.apis()),
+                platform.raft(),
                 group,
                 network,
                 (reason, cause) -> {

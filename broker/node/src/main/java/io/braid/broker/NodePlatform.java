@@ -7,6 +7,7 @@ import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.write.NativeDriver;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.RaftMember;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -23,6 +24,7 @@ import java.util.function.UnaryOperator;
  * @param bootId an id that changes whenever the machine loses its page cache, or an empty string if it is unknown
  * @param stores opens the store of {@code remote.storage.url}, which the node closes
  * @param logSizes adjusts the initial settings of the logs, so that a simulation can go below the configurable minimums
+ * @param raft starts a controller's member of the metadata quorum
  */
 public record NodePlatform(
         NodeRuntime runtime,
@@ -30,7 +32,8 @@ public record NodePlatform(
         DiskDriver disk,
         String bootId,
         Function<RemoteStorageSettings, ObjectStore> stores,
-        UnaryOperator<LogConfig> logSizes) {
+        UnaryOperator<LogConfig> logSizes,
+        RaftMember.Factory raft) {
     /** The platform of a real node. */
     public static final NodePlatform SYSTEM = new NodePlatform(
             NodeRuntime.SYSTEM,
@@ -38,7 +41,8 @@ public record NodePlatform(
             new NativeDriver(),
             systemBootId(),
             ObjectStores::open,
-            UnaryOperator.identity());
+            UnaryOperator.identity(),
+            RaftMember.RATIS);
 
     private static String systemBootId() {
         try {
