@@ -46,6 +46,9 @@ import org.apache.kafka.common.Uuid;
  * Thread-safe.
  */
 public final class LogDirectory implements AutoCloseable {
+    /** The driver for the operating system's files. */
+    public static final DiskDriver SYSTEM_DRIVER = new NativeDriver();
+
     private static final int VERSION = 1;
     /** Marks the directories that release 0.3.0 or later created. Unlike a new version, earlier releases ignore it. */
     private static final String REVISION = "revision";
@@ -97,7 +100,7 @@ public final class LogDirectory implements AutoCloseable {
     /** Like {@link #open(Path, LogConfig, LogListener)}, but reads sealed segments and their indexes from {@code store}. */
     public static LogDirectory open(Path dir, LogConfig config, LogListener events, SegmentStore store)
             throws LogDirectoryException {
-        return open(dir, config, events, store, NodeRuntime.SYSTEM, new NativeDriver());
+        return open(dir, config, events, store, NodeRuntime.SYSTEM, SYSTEM_DRIVER);
     }
 
     /**

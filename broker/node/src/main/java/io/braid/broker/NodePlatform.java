@@ -2,10 +2,10 @@ package io.braid.broker;
 
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
-import io.braid.log.write.NativeDriver;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.RaftMember;
 import java.io.IOException;
@@ -38,7 +38,7 @@ public record NodePlatform(
     public static final NodePlatform SYSTEM = new NodePlatform(
             NodeRuntime.SYSTEM,
             FileSystems.getDefault(),
-            new NativeDriver(),
+            LogDirectory.SYSTEM_DRIVER,
             systemBootId(),
             ObjectStores::open,
             UnaryOperator.identity(),

@@ -9,8 +9,8 @@ import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.image.RetentionPause;
+import io.braid.log.LogDirectory;
 import io.braid.log.store.ObjectStore;
-import io.braid.log.write.NativeDriver;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Locale;
@@ -87,7 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
             RestorePlan plan = new NodeRestore(
                             config,
                             NodeRuntime.SYSTEM,
-                            new NativeDriver(),
+                            LogDirectory.SYSTEM_DRIVER,
                             points,
                             target,
                             new NodeRestore.Options(!resumeRetention, partial, console::line),

@@ -5,6 +5,7 @@ import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedFile;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +28,11 @@ public final class SortedWindows {
     /** The cache shared by all readers in this process. */
     static final SortedWindows SHARED = ofHeap(Runtime.getRuntime().maxMemory());
 
-    private record Held(Segment segment, long fromLsn, long endLsn, long bytes, SoftReference<LsnWindow> window) {
+    /** The segment is weakly referenced, so that the cache does not retain a node that has stopped. */
+    private record Held(
+            WeakReference<Segment> segment, long fromLsn, long endLsn, long bytes, SoftReference<LsnWindow> window) {
         boolean has(Segment of, long lsn) {
-            return segment == of && fromLsn <= lsn && lsn < endLsn;
+            return segment.refersTo(of) && fromLsn <= lsn && lsn < endLsn;
         }
     }
 
@@ -89,13 +92,15 @@ public final class SortedWindows {
 
     private synchronized void keep(Segment segment, LsnWindow window) {
         all.removeIf(one -> {
-            boolean removed = one.segment.isDropped() || one.window.get() == null;
+            Segment held = one.segment.get();
+            boolean removed = held == null || held.isDropped() || one.window.get() == null;
             bytes -= removed ? one.bytes : 0;
             return removed;
         });
         builtCount++;
         long size = window.heapBytes();
-        all.add(new Held(segment, window.fromLsn(), window.endLsn(), size, new SoftReference<>(window)));
+        all.add(new Held(
+                new WeakReference<>(segment), window.fromLsn(), window.endLsn(), size, new SoftReference<>(window)));
         bytes += size;
         while (bytes > maxBytes) {
             bytes -= all.remove(0).bytes;

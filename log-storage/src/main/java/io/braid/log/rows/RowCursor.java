@@ -56,7 +56,7 @@ public final class RowCursor {
 
     private ByteBuffer load(RowFile file, int number) throws IOException {
         long key = file.pageKey(number);
-        int slot = (int) ((key * 0x9E3779B97F4A7C15L) >>> 40) & (pages.length - 1);
+        int slot = file.pageHash(number) & (pages.length - 1);
         if (pages[slot] == null) {
             pages[slot] = new Page();
         }

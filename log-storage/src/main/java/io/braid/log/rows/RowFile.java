@@ -165,6 +165,11 @@ public final class RowFile implements AutoCloseable {
         return id << 32 | page;
     }
 
+    /** Unlike {@link #pageKey}, does not depend on the files opened earlier, so that cache misses are repeatable. */
+    int pageHash(int page) {
+        return (int) ((((long) path.hashCode() << 32 | page) * 0x9E3779B97F4A7C15L) >>> 40);
+    }
+
     void readPage(int page, ByteBuffer into, PageCrc crc) throws IOException {
         readFully((long) page * RowFileFormat.PAGE_BYTES, into);
         checkCrc(page, into, crc);

@@ -8,6 +8,8 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
 import net.openhft.posix.PosixAPI;
 import org.agrona.BufferUtil;
 
@@ -17,7 +19,7 @@ import org.agrona.BufferUtil;
  */
 public final class FileMapping {
     /** The mapping of a file that cannot be mapped. It covers no bytes. */
-    static final FileMapping NONE = new FileMapping(null);
+    static final FileMapping NONE = new FileMapping(null, false);
 
     private static final int MADV_WILLNEED = 3;
     private static final long PAGE_BYTES = 4096;
@@ -29,17 +31,22 @@ public final class FileMapping {
 
     private final MappedByteBuffer bytes;
 
+    /** False on a simulated file system, whose mappings the kernel cannot prefetch. */
+    private final boolean inKernel;
+
     /** The time of each window's last check, with the result in the lowest bit. A race only repeats a check. */
     private long[] windowChecks;
 
-    private FileMapping(MappedByteBuffer bytes) {
+    private FileMapping(MappedByteBuffer bytes, boolean inKernel) {
         this.bytes = bytes;
+        this.inKernel = inKernel;
     }
 
-    static FileMapping of(FileChannel file) throws IOException {
+    static FileMapping of(Path path, FileChannel file) throws IOException {
         try {
             return new FileMapping(
-                    file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE)));
+                    file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE)),
+                    path.getFileSystem().equals(FileSystems.getDefault()));
         } catch (UnsupportedOperationException e) {
             return NONE;
         }
@@ -101,8 +108,10 @@ public final class FileMapping {
 
     /** Asks the kernel to prefetch a range, without waiting for it. */
     public void willNeed(long position, long length) {
-        long from = position & -PAGE_BYTES;
-        PosixAPI.posix().madvise(BufferUtil.address(bytes) + from, position + length - from, MADV_WILLNEED);
+        if (inKernel) {
+            long from = position & -PAGE_BYTES;
+            PosixAPI.posix().madvise(BufferUtil.address(bytes) + from, position + length - from, MADV_WILLNEED);
+        }
     }
 
     /** Unmaps the file immediately if the JVM allows it, otherwise at garbage collection. */

@@ -267,7 +267,7 @@ public final class SegmentFile implements FileSource {
 
     private synchronized FileMapping map() throws IOException {
         if (mapping == null) {
-            mapping = reader() instanceof LocalFile local ? FileMapping.of(local.channel()) : FileMapping.NONE;
+            mapping = reader() instanceof LocalFile local ? FileMapping.of(path, local.channel()) : FileMapping.NONE;
         }
         return mapping;
     }

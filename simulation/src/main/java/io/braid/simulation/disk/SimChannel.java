@@ -12,7 +12,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/** An open file or directory on a simulated disk. It cannot be mapped, and its locks always succeed. */
+/** An open file or directory on a simulated disk. Its locks always succeed. */
 final class SimChannel extends FileChannel {
     private static final int MAX_TRANSFER_BYTES = 64 << 10;
 
@@ -163,8 +163,11 @@ final class SimChannel extends FileChannel {
     }
 
     @Override
-    public MappedByteBuffer map(MapMode mode, long from, long size) {
-        throw new UnsupportedOperationException();
+    public MappedByteBuffer map(MapMode mode, long from, long size) throws IOException {
+        if (!files.disk.isMappable() || !mode.equals(MapMode.READ_ONLY) || from != 0) {
+            throw new UnsupportedOperationException();
+        }
+        return file().map(size);
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine's disk and page cache, and their faults. Faults are timed by changes and never by reads, because caches that
- * the whole JVM shares make the number of reads vary between runs.
+ * A machine's disk and page cache, and their faults. Only one thread may run at a time, and threads may switch inside an
+ * operation only in the callback of {@link #useLatency}.
  */
 public final class SimDisk {
     private static final long UNLIMITED = 1L << 40;
@@ -51,6 +51,7 @@ public final class SimDisk {
     private boolean failed;
     private ReadFault readFault;
     private int readsLeft;
+    private boolean mappable;
     private Consumer<Access> latency = access -> {};
     private Runnable onKilled = () -> {};
 
@@ -98,6 +99,18 @@ public final class SimDisk {
     /** Sets a callback that runs before each access. It may sleep while other threads use the disk or kill the process. */
     public void useLatency(Consumer<Access> callback) {
         latency = callback;
+    }
+
+    /**
+     * Sets whether files can be mapped. A mapping is always resident and bypasses latency and read faults. Without mappings,
+     * the log treats older data as cold.
+     */
+    public void useMappings(boolean enabled) {
+        mappable = enabled;
+    }
+
+    boolean isMappable() {
+        return mappable;
     }
 
     /** Sets a callback that runs on the thread that {@link Fault#KILL} strikes, after the mount has stopped working. */

@@ -1,6 +1,7 @@
 package io.braid.simulation.disk;
 
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,9 @@ final class SimFile implements Inode {
     private long size;
     private long durableSize;
     private int usedPages;
+
+    /** A copy of the first cached pages that follows all changes, or null until the file is mapped. */
+    private ByteBuffer mapped;
 
     long size() {
         return size;
@@ -71,7 +75,33 @@ final class SimFile implements Inode {
             int offset = (int) (at % PAGE_BYTES);
             int length = Math.min(PAGE_BYTES - offset, source.remaining());
             source.get(dirty((int) (at / PAGE_BYTES)), offset, length);
+            updateMapping((int) (at / PAGE_BYTES));
             at += length;
+        }
+    }
+
+    /** Returns a read-only mapping. To save memory, it ends early where the file had its first hole when it was first mapped. */
+    MappedByteBuffer map(long bytes) {
+        if (mapped == null) {
+            long pages = Arrays.stream(cached).takeWhile(Objects::nonNull).count();
+            mapped = ByteBuffer.allocateDirect(Math.toIntExact(pages * PAGE_BYTES));
+            updateMapping();
+        }
+        return (MappedByteBuffer)
+                mapped.slice(0, (int) Math.min(bytes, mapped.capacity())).asReadOnlyBuffer();
+    }
+
+    private int mappedPages() {
+        return mapped == null ? 0 : mapped.capacity() / PAGE_BYTES;
+    }
+
+    private void updateMapping() {
+        IntStream.range(0, mappedPages()).forEach(this::updateMapping);
+    }
+
+    private void updateMapping(int i) {
+        if (i < mappedPages()) {
+            mapped.put(i * PAGE_BYTES, contents(cached, i));
         }
     }
 
@@ -89,6 +119,7 @@ final class SimFile implements Inode {
             Arrays.fill(dirty(cached.length - 1), (int) (size % PAGE_BYTES), PAGE_BYTES, (byte) 0);
         }
         usedPages = (int) Arrays.stream(cached).filter(Objects::nonNull).count();
+        updateMapping();
     }
 
     @Override
@@ -135,6 +166,7 @@ final class SimFile implements Inode {
                 IntStream.range(0, PAGE_BYTES).filter(at -> cached[i][at] != 0).toArray();
         int at = offsets[random.nextInt(offsets.length)];
         dirty(i)[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        updateMapping(i);
         force();
         return (long) i * PAGE_BYTES + at;
     }

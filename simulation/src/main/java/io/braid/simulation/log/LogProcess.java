@@ -73,6 +73,7 @@ final class LogProcess {
      */
     void start(Consumer<Path> faults) {
         Path path = disk.mount().resolve("data");
+        disk.useMappings(incarnation % 2 == 0);
         events.failure = null;
         faults.accept(path);
         attempt("start", () -> {

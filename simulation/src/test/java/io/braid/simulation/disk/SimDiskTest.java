@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.log.disk.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -118,5 +119,18 @@ class SimDiskTest {
             assertThat(channel.transferTo(1, 2, Channels.newChannel(sent))).isEqualTo(2);
         }
         assertThat(sent.toByteArray()).containsExactly('b', 'c');
+    }
+
+    @Test
+    void mappingShowsLaterWrites() throws IOException {
+        SimDisk disk = new SimDisk(new SplittableRandom(1), change -> {});
+        disk.useMappings(true);
+        Path file = Files.write(disk.mount().resolve("file"), new byte[] {1, 2});
+
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer mapped = channel.map(FileChannel.MapMode.READ_ONLY, 0, 2);
+            Files.write(file, new byte[] {3}, StandardOpenOption.WRITE);
+            assertThat(mapped).isEqualTo(ByteBuffer.wrap(new byte[] {3, 2}));
+        }
     }
 }
