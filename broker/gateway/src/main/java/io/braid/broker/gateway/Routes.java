@@ -82,13 +82,13 @@ final class Routes {
     Routes(CoordinatorRouting.Failure failure) {
         this.failure = failure;
         put(ApiKeys.PRODUCE, new ProduceRouting());
-        put(ApiKeys.LIST_OFFSETS, new ListOffsetsRouting());
-        put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new LeaderEpochRouting());
-        put(ApiKeys.DELETE_RECORDS, new DeleteRecordsRouting());
+        put(ApiKeys.LIST_OFFSETS, SplitRoutings.listOffsets());
+        put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, SplitRoutings.leaderEpoch());
+        put(ApiKeys.DELETE_RECORDS, SplitRoutings.deleteRecords());
         addGroupRoutes();
         addTransactionRoutes();
         this.offsetsOfGroup = group(OffsetFetchRequestData::groupId, OffsetFetchResponseData::errorCode);
-        put(ApiKeys.OFFSET_FETCH, new OffsetFetchRouting());
+        put(ApiKeys.OFFSET_FETCH, SplitRoutings.offsetFetch());
         put(ApiKeys.DESCRIBE_CONFIGS, new BrokerRouting(Routes::configured, failure));
         put(ApiKeys.ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
         put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
@@ -96,7 +96,7 @@ final class Routes {
                 ApiKeys.DESCRIBE_LOG_DIRS,
                 new BroadcastRouting<>(
                         DescribeLogDirsResponseData::errorCode, Routes::joinLogDirs, failure, Routes::tagLogDirs));
-        put(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRouting());
+        put(ApiKeys.DESCRIBE_PRODUCERS, SplitRoutings.describeProducers());
         put(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersRouting());
         addPageRoutes();
         Routing feed = new BrokerRouting((map, request) -> ((FeedRequest) request).broker(), failure);
@@ -159,11 +159,11 @@ final class Routes {
         put(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 group(StreamsGroupHeartbeatRequestData::groupId, StreamsGroupHeartbeatResponseData::errorCode));
-        put(ApiKeys.STREAMS_GROUP_DESCRIBE, new StreamsGroupDescribeRouting());
+        put(ApiKeys.STREAMS_GROUP_DESCRIBE, SplitRoutings.streamsGroupDescribe());
         put(
                 ApiKeys.SHARE_GROUP_HEARTBEAT,
                 group(ShareGroupHeartbeatRequestData::groupId, ShareGroupHeartbeatResponseData::errorCode));
-        put(ApiKeys.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeRouting());
+        put(ApiKeys.SHARE_GROUP_DESCRIBE, SplitRoutings.shareGroupDescribe());
         put(
                 ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                 offsets(AlterShareGroupOffsetsRequestData::groupId, AlterShareGroupOffsetsResponseData::errorCode));
@@ -176,9 +176,9 @@ final class Routes {
                 ScanApis.RESUME_POINTS,
                 offsets(ResumePointsRequest::groupId, (ResumePointsResponse response) -> response.error()
                         .code()));
-        put(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRouting());
-        put(ApiKeys.DELETE_GROUPS, new DeleteGroupsRouting());
-        put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeRouting());
+        put(ApiKeys.DESCRIBE_GROUPS, SplitRoutings.describeGroups());
+        put(ApiKeys.DELETE_GROUPS, SplitRoutings.deleteGroups());
+        put(ApiKeys.CONSUMER_GROUP_DESCRIBE, SplitRoutings.consumerGroupDescribe());
         put(
                 ApiKeys.LIST_GROUPS,
                 new BroadcastRouting<>(ListGroupsResponseData::errorCode, Routes::joinGroups, failure));
@@ -195,7 +195,7 @@ final class Routes {
         put(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 transaction(AddOffsetsToTxnRequestData::transactionalId, AddOffsetsToTxnResponseData::errorCode));
-        put(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRouting());
+        put(ApiKeys.DESCRIBE_TRANSACTIONS, SplitRoutings.describeTransactions());
         put(
                 ApiKeys.LIST_TRANSACTIONS,
                 new BroadcastRouting<>(ListTransactionsResponseData::errorCode, Routes::joinTransactions, failure));
