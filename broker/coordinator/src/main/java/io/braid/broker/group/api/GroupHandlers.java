@@ -29,8 +29,8 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                 .kafka(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, authorizer))
                 .kafka(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, authorizer))
                 .kafka(ApiKeys.LIST_GROUPS, new ListGroupsHandler(coordinator, authorizer))
-                .kafka(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsHandler(coordinator, authorizer))
-                .kafka(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescribeHandler(coordinator, authorizer))
+                .kafka(ApiKeys.DESCRIBE_GROUPS, GroupDescribeHandler.classic(coordinator, authorizer))
+                .kafka(ApiKeys.CONSUMER_GROUP_DESCRIBE, GroupDescribeHandler.consumer(coordinator, authorizer))
                 .kafka(ApiKeys.DELETE_GROUPS, new DeleteGroupsHandler(coordinator, authorizer))
                 .vendor(
                         ScanApis.api(ScanApis.RESUME_POINTS),
@@ -63,7 +63,7 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         0,
                         STREAMS_VERSION,
-                        new StreamsGroupDescribeHandler(coordinator, protocol, authorizer));
+                        GroupDescribeHandler.streams(coordinator, protocol, authorizer));
     }
 
     /** Registers the membership APIs of share groups. */
@@ -71,6 +71,6 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
         table.kafka(
                         ApiKeys.SHARE_GROUP_HEARTBEAT,
                         new ShareGroupHeartbeatHandler(groups.coordinator(), stateTopic, authorizer))
-                .kafka(ApiKeys.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeHandler(groups.coordinator(), authorizer));
+                .kafka(ApiKeys.SHARE_GROUP_DESCRIBE, GroupDescribeHandler.share(groups.coordinator(), authorizer));
     }
 }
