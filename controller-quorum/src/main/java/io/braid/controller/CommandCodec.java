@@ -1,5 +1,19 @@
 package io.braid.controller;
 
+import static io.braid.controller.Codec.BOOL;
+import static io.braid.controller.Codec.INT64;
+import static io.braid.controller.Codec.INT8;
+import static io.braid.controller.Codec.SINT32;
+import static io.braid.controller.Codec.SINT64;
+import static io.braid.controller.Codec.STRING;
+import static io.braid.controller.Codec.UUID;
+import static io.braid.controller.Codec.VARINT;
+import static io.braid.controller.Codec.VARLONG;
+import static io.braid.controller.Codec.VARSHORT;
+import static io.braid.controller.Codec.byId;
+import static io.braid.controller.Codec.leading;
+import static io.braid.controller.Codec.record;
+
 import io.braid.controller.Command.AllocateProducerIds;
 import io.braid.controller.Command.AlterAcls;
 import io.braid.controller.Command.AlterConfigs;
@@ -36,6 +50,7 @@ import io.braid.controller.ConfigChange.Operation;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import java.util.List;
 import java.util.Optional;
 
 /** The binary format of commands in Raft entries, as described in docs/internals/on-disk-format.md. */
@@ -44,278 +59,122 @@ public final class CommandCodec {
     private static final int MIRROR = 24;
     private static final int CREATE_RESTORED_TOPICS = 29;
 
+    private static final Codec<PoolPolicy> POLICY = record(PoolPolicy.class, VARINT, VARINT, VARINT);
+    private static final Codec<List<List<Integer>>> ASSIGNMENT = SINT32.list().list();
+    private static final Codec<NewTopic> NEW_TOPIC =
+            record(NewTopic.class, UUID, STRING, SINT32, SINT32, BOOL, BOOL, FieldCodecs.CONFIGS, ASSIGNMENT);
+    private static final Codec<NewPartitions> NEW_PARTITIONS = record(NewPartitions.class, STRING, SINT32, ASSIGNMENT);
+    private static final Codec<TopicRef> TOPIC_REF = record(TopicRef.class, STRING, UUID);
+    private static final Codec<EmptyTopic> EMPTY_TOPIC = record(
+            EmptyTopic.class, UUID, record(LedShard.class, VARINT, VARINT).list());
+    private static final Codec<Operation> OPERATION =
+            record(Operation.class, byId(Kind::id, Kind::of), STRING, STRING, STRING);
+    private static final Codec<ConfigChange> CONFIG_CHANGE =
+            record(ConfigChange.class, INT8, STRING, BOOL, OPERATION.list());
+    private static final Codec<InSyncReplica> MEMBER = record(InSyncReplica.class, VARINT, VARLONG);
+    private static final Codec<InSyncChange> IN_SYNC_CHANGE =
+            record(InSyncChange.class, VARINT, VARINT, VARINT, MEMBER.list());
+    private static final Codec<ShardMove> SHARD_MOVE = record(ShardMove.class, VARINT, VARINT.list());
+    private static final Codec<Optional<Boolean>> ON_OFF_OR_UNCHANGED = byId(
+            value -> value.map(on -> on ? 1 : 0).orElse(2), id -> id == 2 ? Optional.empty() : Optional.of(id == 1));
+
+    private static final Codec<PoolPolicy> POLICY_V0 = leading(PoolPolicy.class, VARINT, VARINT);
+    private static final Codec<NewTopic> NEW_TOPIC_V0 =
+            leading(NewTopic.class, UUID, STRING, SINT32, SINT32, BOOL, BOOL, FieldCodecs.CONFIGS);
+    private static final Codec<NewPartitions> NEW_PARTITIONS_V0 = leading(NewPartitions.class, STRING, SINT32);
+
+    // The order of the fields in these three formats differs from the order of the record components.
+    private static final Codec<CreateTopics> CREATE_TOPICS_V0 = new Codec<>(
+            (out, c) -> {
+                POLICY_V0.write(out, c.policy());
+                out.writeBoolean(c.validateOnly());
+                out.writeList(c.topics(), NEW_TOPIC_V0::write);
+            },
+            in -> {
+                PoolPolicy policy = POLICY_V0.read(in);
+                boolean validateOnly = in.readBoolean();
+                return new CreateTopics(in.readList(NEW_TOPIC_V0::read), policy, validateOnly);
+            });
+    private static final Codec<CreatePartitions> CREATE_PARTITIONS_V0 = new Codec<>(
+            (out, c) -> {
+                out.writeBoolean(c.validateOnly());
+                out.writeList(c.topics(), NEW_PARTITIONS_V0::write);
+            },
+            in -> {
+                boolean validateOnly = in.readBoolean();
+                return new CreatePartitions(in.readList(NEW_PARTITIONS_V0::read), validateOnly);
+            });
+    private static final Codec<AlterConfigs> ALTER_CONFIGS = new Codec<>(
+            (out, c) -> {
+                out.writeBoolean(c.validateOnly());
+                out.writeList(c.changes(), CONFIG_CHANGE::write);
+            },
+            in -> {
+                boolean validateOnly = in.readBoolean();
+                return new AlterConfigs(in.readList(CONFIG_CHANGE::read), validateOnly);
+            });
+
     private static final Formats<Command> FORMATS = new Formats<Command>("command")
-            .add(
-                    1,
-                    CreateCluster.class,
-                    (out, c) -> {
-                        out.writeString(c.clusterId());
-                        out.writeVarint(c.metadataVersion());
-                    },
-                    in -> new CreateCluster(in.readString(), in.readShort()))
-            .add(
+            .add(1, CreateCluster.class, STRING, VARSHORT)
+            .addVersion(
                     2,
                     RaiseMetadataVersion.class,
                     c -> !c.validateOnly(),
-                    (out, c) -> out.writeVarint(c.metadataVersion()),
-                    in -> new RaiseMetadataVersion(in.readShort()))
+                    leading(RaiseMetadataVersion.class, VARSHORT))
+            .add(2, RaiseMetadataVersion.class, VARSHORT, BOOL)
             .add(
-                    2,
-                    RaiseMetadataVersion.class,
-                    c -> true,
-                    (out, c) -> {
-                        out.writeVarint(c.metadataVersion());
-                        out.writeBoolean(c.validateOnly());
-                    },
-                    in -> new RaiseMetadataVersion(in.readShort(), in.readBoolean()))
-            .add(3, RegisterBroker.class, CommandCodec::writeRegister, CommandCodec::readRegister)
-            .add(
-                    4,
-                    UnfenceBroker.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeVarlong(c.brokerEpoch());
-                    },
-                    in -> new UnfenceBroker(in.readVarint(), in.readVarlong()))
-            .add(
-                    5,
-                    FenceBroker.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeVarlong(c.brokerEpoch());
-                    },
-                    in -> new FenceBroker(in.readVarint(), in.readVarlong()))
-            .add(
-                    6,
-                    UnregisterBroker.class,
-                    (out, c) -> out.writeVarint(c.brokerId()),
-                    in -> new UnregisterBroker(in.readVarint()))
-            .add(
+                    3,
+                    RegisterBroker.class,
+                    VARINT,
+                    UUID,
+                    STRING,
+                    UUID.list(),
+                    FieldCodecs.ENDPOINT.list(),
+                    STRING.optional(),
+                    FieldCodecs.FEATURE.list(),
+                    SINT64)
+            .add(4, UnfenceBroker.class, VARINT, VARLONG)
+            .add(5, FenceBroker.class, VARINT, VARLONG)
+            .add(6, UnregisterBroker.class, VARINT)
+            .addVersion(
                     7,
                     CreateTopics.class,
                     c -> c.topics().stream()
                             .allMatch(topic -> topic.assignment().isEmpty()),
-                    (out, c) -> {
-                        out.writeVarint(c.policy().shardsPerPool());
-                        out.writeVarint(c.policy().minBrokers());
-                        out.writeBoolean(c.validateOnly());
-                        out.writeList(c.topics(), CommandCodec::writeTopic);
-                    },
-                    in -> {
-                        PoolPolicy policy = new PoolPolicy(in.readVarint(), in.readVarint());
-                        boolean validateOnly = in.readBoolean();
-                        return new CreateTopics(in.readList(CommandCodec::readTopic), policy, validateOnly);
-                    })
-            .add(7, CreateTopics.class, MoveCodecs::writeCreate, MoveCodecs::readCreate)
-            .add(
-                    8,
-                    DeleteTopics.class,
-                    (out, c) -> out.writeList(c.topics(), (to, ref) -> {
-                        to.writeString(ref.name());
-                        to.writeUuid(ref.id());
-                    }),
-                    in -> new DeleteTopics(in.readList(from -> new TopicRef(from.readString(), from.readUuid()))))
-            .add(
+                    CREATE_TOPICS_V0)
+            .add(7, CreateTopics.class, NEW_TOPIC.list(), POLICY, BOOL)
+            .add(8, DeleteTopics.class, TOPIC_REF.list())
+            .addVersion(
                     9,
                     CreatePartitions.class,
                     c -> c.sinceMetadataVersion() < MetadataVersion.PARTITION_MOVES,
-                    (out, c) -> {
-                        out.writeBoolean(c.validateOnly());
-                        out.writeList(c.topics(), (to, topic) -> {
-                            to.writeString(topic.topic());
-                            to.writeSigned(topic.partitionCount());
-                        });
-                    },
-                    in -> {
-                        boolean validateOnly = in.readBoolean();
-                        return new CreatePartitions(
-                                in.readList(from -> new NewPartitions(from.readString(), from.readSignedInt())),
-                                validateOnly);
-                    })
-            .add(9, CreatePartitions.class, MoveCodecs::writeGrow, MoveCodecs::readGrow)
-            .add(
-                    10,
-                    AlterConfigs.class,
-                    (out, c) -> {
-                        out.writeBoolean(c.validateOnly());
-                        out.writeList(c.changes(), CommandCodec::writeChange);
-                    },
-                    in -> {
-                        boolean validateOnly = in.readBoolean();
-                        return new AlterConfigs(in.readList(CommandCodec::readChange), validateOnly);
-                    })
-            .add(
-                    11,
-                    AllocateProducerIds.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeVarlong(c.brokerEpoch());
-                    },
-                    in -> new AllocateProducerIds(in.readVarint(), in.readVarlong()))
-            .add(
-                    12,
-                    AlterShard.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeVarlong(c.brokerEpoch());
-                        out.writeVarint(c.shardId());
-                        out.writeVarint(c.leaderEpoch());
-                        out.writeVarint(c.version());
-                        out.writeList(c.inSync(), CommandCodec::writeMember);
-                    },
-                    in -> new AlterShard(
-                            in.readVarint(),
-                            in.readVarlong(),
-                            in.readVarint(),
-                            in.readVarint(),
-                            in.readVarint(),
-                            in.readList(CommandCodec::readMember)))
-            .add(
-                    13,
-                    ElectLeaders.class,
-                    (out, c) -> {
-                        out.writeByte(c.election().id());
-                        out.writeList(c.shardIds(), ByteWriter::writeVarint);
-                    },
-                    in -> new ElectLeaders(Election.of(in.readByte()), in.readList(ByteReader::readVarint)))
-            .add(
-                    14,
-                    AlterPool.class,
-                    (out, c) -> {
-                        out.writeVarint(c.poolId());
-                        out.writeVarint(c.replicationFactor());
-                        out.writeByte(c.uncleanElection().map(on -> on ? 1 : 0).orElse(2));
-                    },
-                    in -> {
-                        int pool = in.readVarint();
-                        int factor = in.readVarint();
-                        byte unclean = in.readByte();
-                        return new AlterPool(pool, factor, unclean == 2 ? Optional.empty() : Optional.of(unclean == 1));
-                    })
-            .add(
-                    15,
-                    AlterControllers.class,
-                    (out, c) -> {
-                        out.writeList(c.before(), FieldCodecs::writeController);
-                        out.writeList(c.after(), FieldCodecs::writeController);
-                    },
-                    in -> new AlterControllers(
-                            in.readList(FieldCodecs::readController), in.readList(FieldCodecs::readController)))
-            .add(
-                    16,
-                    MoveShards.class,
-                    (out, c) -> out.writeList(c.moves(), (to, move) -> {
-                        to.writeVarint(move.shardId());
-                        to.writeList(move.replicas(), ByteWriter::writeVarint);
-                    }),
-                    in -> new MoveShards(in.readList(
-                            from -> new ShardMove(from.readVarint(), from.readList(ByteReader::readVarint)))))
-            .add(
-                    17,
-                    CordonBroker.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeBoolean(c.cordoned());
-                    },
-                    in -> new CordonBroker(in.readVarint(), in.readBoolean()))
-            .add(
-                    18,
-                    AlterShards.class,
-                    (out, c) -> {
-                        out.writeVarint(c.brokerId());
-                        out.writeVarlong(c.brokerEpoch());
-                        out.writeList(c.changes(), (to, change) -> {
-                            to.writeVarint(change.shardId());
-                            to.writeVarint(change.leaderEpoch());
-                            to.writeVarint(change.version());
-                            to.writeList(change.inSync(), CommandCodec::writeMember);
-                        });
-                    },
-                    in -> new AlterShards(
-                            in.readVarint(),
-                            in.readVarlong(),
-                            in.readList(from -> new InSyncChange(
-                                    from.readVarint(),
-                                    from.readVarint(),
-                                    from.readVarint(),
-                                    from.readList(CommandCodec::readMember)))))
-            .add(
-                    19,
-                    AlterAcls.class,
-                    (out, c) -> {
-                        out.writeBoolean(c.present());
-                        out.writeList(c.acls(), FieldCodecs::writeAcl);
-                    },
-                    in -> new AlterAcls(in.readBoolean(), in.readList(FieldCodecs::readAcl)))
-            .add(
-                    20,
-                    DeleteEmptyTopics.class,
-                    (out, c) -> out.writeList(c.topics(), (to, topic) -> {
-                        to.writeUuid(topic.id());
-                        to.writeList(topic.shards(), (behind, shard) -> {
-                            behind.writeVarint(shard.shardId());
-                            behind.writeVarint(shard.leaderEpoch());
-                        });
-                    }),
-                    in -> new DeleteEmptyTopics(in.readList(from -> new EmptyTopic(
-                            from.readUuid(),
-                            from.readList(behind -> new LedShard(behind.readVarint(), behind.readVarint()))))))
-            .add(
-                    21,
-                    CreateDelegationToken.class,
-                    (out, c) -> {
-                        FieldCodecs.writeToken(out, c.token());
-                        out.writeVarint(c.maxPerOwner());
-                    },
-                    in -> new CreateDelegationToken(FieldCodecs.readToken(in), in.readVarint()))
-            .add(
-                    22,
-                    SetDelegationTokenExpiry.class,
-                    (out, c) -> {
-                        out.writeString(c.id());
-                        out.writeLong(c.nowMs());
-                        out.writeLong(c.expiryMs());
-                    },
-                    in -> new SetDelegationTokenExpiry(in.readString(), in.readLong(), in.readLong()))
-            .add(
-                    23,
-                    DeleteDelegationTokens.class,
-                    (out, c) -> {
-                        out.writeList(c.ids(), ByteWriter::writeString);
-                        out.writeLong(c.maxExpiryMs());
-                    },
-                    in -> new DeleteDelegationTokens(in.readList(ByteReader::readString), in.readLong()))
-            .add(
-                    MIRROR,
-                    Command.Mirror.class,
-                    (out, c) -> {
-                        out.writeUuid(c.linkId());
-                        MirrorCodecs.CHANGES.write(out, c.change());
-                    },
-                    in -> new Command.Mirror(in.readUuid(), MirrorCodecs.CHANGES.read(in)))
-            .add(
-                    25,
-                    Command.RecoverShard.class,
-                    (out, c) -> {
-                        out.writeVarint(c.shardId());
-                        out.writeVarint(c.version());
-                        out.writeVarint(c.leader());
-                        out.writeList(c.brokerEpochs(), ByteWriter::writeVarlong);
-                    },
-                    in -> new Command.RecoverShard(
-                            in.readVarint(), in.readVarint(), in.readVarint(), in.readList(ByteReader::readVarlong)))
-            .add(26, Command.MovePartitions.class, MoveCodecs::writeMove, MoveCodecs::readMove)
-            .add(
-                    27,
-                    Command.RemoveShards.class,
-                    (out, c) -> out.writeList(c.shardIds(), ByteWriter::writeVarint),
-                    in -> new Command.RemoveShards(in.readList(ByteReader::readVarint)))
-            .add(28, Command.AlterRestore.class, RestoreCodecs::writeAlter, RestoreCodecs::readAlter)
+                    CREATE_PARTITIONS_V0)
+            .add(9, CreatePartitions.class, NEW_PARTITIONS.list(), POLICY, BOOL)
+            .addVersion(10, AlterConfigs.class, c -> true, ALTER_CONFIGS)
+            .add(11, AllocateProducerIds.class, VARINT, VARLONG)
+            .add(12, AlterShard.class, VARINT, VARLONG, VARINT, VARINT, VARINT, MEMBER.list())
+            .add(13, ElectLeaders.class, byId(Election::id, Election::of), VARINT.list())
+            .add(14, AlterPool.class, VARINT, VARINT, ON_OFF_OR_UNCHANGED)
+            .add(15, AlterControllers.class, FieldCodecs.CONTROLLER.list(), FieldCodecs.CONTROLLER.list())
+            .add(16, MoveShards.class, SHARD_MOVE.list())
+            .add(17, CordonBroker.class, VARINT, BOOL)
+            .add(18, AlterShards.class, VARINT, VARLONG, IN_SYNC_CHANGE.list())
+            .add(19, AlterAcls.class, BOOL, FieldCodecs.ACL.list())
+            .add(20, DeleteEmptyTopics.class, EMPTY_TOPIC.list())
+            .add(21, CreateDelegationToken.class, FieldCodecs.TOKEN, VARINT)
+            .add(22, SetDelegationTokenExpiry.class, STRING, INT64, INT64)
+            .add(23, DeleteDelegationTokens.class, STRING.list(), INT64)
+            .add(MIRROR, Command.Mirror.class, UUID, MirrorCodecs.CHANGE)
+            .add(25, Command.RecoverShard.class, VARINT, VARINT, VARINT, VARLONG.list())
+            .add(26, Command.MovePartitions.class, MoveCodecs.STEP.list(), POLICY)
+            .add(27, Command.RemoveShards.class, VARINT.list())
+            .add(28, Command.AlterRestore.class, RestoreCodecs.RESTORE, SINT32)
             .add(
                     CREATE_RESTORED_TOPICS,
                     Command.CreateRestoredTopics.class,
-                    RestoreCodecs::writeCreate,
-                    RestoreCodecs::readCreate);
+                    INT64,
+                    UUID.list(),
+                    FieldCodecs.nestedCreate(MalformedException::new));
 
     private CommandCodec() {}
 
@@ -371,79 +230,5 @@ public final class CommandCodec {
             throw new MalformedException("a nested command contains another one");
         }
         return FORMATS.read(type, in);
-    }
-
-    private static void writeRegister(ByteWriter out, RegisterBroker c) {
-        out.writeVarint(c.brokerId());
-        out.writeUuid(c.incarnation());
-        out.writeString(c.bootId());
-        out.writeList(c.directoryIds(), ByteWriter::writeUuid);
-        out.writeList(c.endpoints(), FieldCodecs::writeEndpoint);
-        FieldCodecs.writeRack(out, c.rack());
-        out.writeList(c.features(), FieldCodecs::writeFeature);
-        out.writeSigned(c.cleanShutdownEpoch());
-    }
-
-    private static RegisterBroker readRegister(ByteReader in) {
-        return new RegisterBroker(
-                in.readVarint(),
-                in.readUuid(),
-                in.readString(),
-                in.readList(ByteReader::readUuid),
-                in.readList(FieldCodecs::readEndpoint),
-                FieldCodecs.readRack(in),
-                in.readList(FieldCodecs::readFeature),
-                in.readSigned());
-    }
-
-    private static void writeMember(ByteWriter out, InSyncReplica member) {
-        out.writeVarint(member.brokerId());
-        out.writeVarlong(member.brokerEpoch());
-    }
-
-    private static InSyncReplica readMember(ByteReader in) {
-        return new InSyncReplica(in.readVarint(), in.readVarlong());
-    }
-
-    static void writeTopic(ByteWriter out, NewTopic topic) {
-        out.writeUuid(topic.id());
-        out.writeString(topic.name());
-        out.writeSigned(topic.partitionCount());
-        out.writeSigned(topic.replicationFactor());
-        out.writeBoolean(topic.internal());
-        out.writeBoolean(topic.compacted());
-        FieldCodecs.writeConfigs(out, topic.configs());
-    }
-
-    static NewTopic readTopic(ByteReader in) {
-        return new NewTopic(
-                in.readUuid(),
-                in.readString(),
-                in.readSignedInt(),
-                in.readSignedInt(),
-                in.readBoolean(),
-                in.readBoolean(),
-                FieldCodecs.readConfigs(in));
-    }
-
-    private static void writeChange(ByteWriter out, ConfigChange change) {
-        out.writeByte(change.resourceType());
-        out.writeString(change.resourceName());
-        out.writeBoolean(change.replaceAll());
-        out.writeList(change.operations(), (to, operation) -> {
-            to.writeByte(operation.kind().id());
-            to.writeString(operation.key());
-            to.writeString(operation.value());
-            to.writeString(operation.inherited());
-        });
-    }
-
-    private static ConfigChange readChange(ByteReader in) {
-        return new ConfigChange(
-                in.readByte(),
-                in.readString(),
-                in.readBoolean(),
-                in.readList(from -> new Operation(
-                        Kind.of(from.readByte()), from.readString(), from.readString(), from.readString())));
     }
 }

@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -20,8 +18,7 @@ import java.util.function.Predicate;
  * @param <T> the sealed type
  */
 final class Formats<T> {
-    private record Format<T>(
-            int type, int version, Predicate<T> fits, BiConsumer<ByteWriter, T> write, Function<ByteReader, T> read) {}
+    private record Format<T>(int type, int version, Predicate<T> fits, Codec<T> fields) {}
 
     private final String what;
     /** Each list is indexed by version. */
@@ -33,13 +30,9 @@ final class Formats<T> {
         this.what = description;
     }
 
-    /** Registers version 0 of a type. Type ids are never reused. */
-    <S extends T> Formats<T> add(
-            int type,
-            Class<S> of,
-            BiConsumer<ByteWriter, S> writeFields,
-            Function<ByteReader, ? extends S> readFields) {
-        return add(type, of, value -> true, writeFields, readFields);
+    /** Registers the latest version of a type, with one codec for each record component. Type ids are never reused. */
+    <S extends T> Formats<T> add(int type, Class<S> of, Codec<?>... components) {
+        return addVersion(type, of, value -> true, Codec.record(of, components));
     }
 
     /**
@@ -47,19 +40,10 @@ final class Formats<T> {
      *
      * @param fits whether this version can represent a value; the last version must accept every value
      */
-    <S extends T> Formats<T> add(
-            int type,
-            Class<S> of,
-            Predicate<S> fits,
-            BiConsumer<ByteWriter, S> writeFields,
-            Function<ByteReader, ? extends S> readFields) {
+    <S extends T> Formats<T> addVersion(int type, Class<S> of, Predicate<S> fits, Codec<S> fields) {
         List<Format<T>> versions = byType.computeIfAbsent(type, unused -> new ArrayList<>());
         Format<T> format = new Format<>(
-                type,
-                versions.size(),
-                value -> fits.test(of.cast(value)),
-                (out, value) -> writeFields.accept(out, of.cast(value)),
-                readFields::apply);
+                type, versions.size(), value -> fits.test(of.cast(value)), fields.as(value -> value, of::cast));
         versions.add(format);
         if (byClass.putIfAbsent(of, versions) != null && byClass.get(of) != versions) {
             throw new IllegalStateException("duplicate " + what + " type " + type);
@@ -67,11 +51,16 @@ final class Formats<T> {
         return this;
     }
 
+    /** Returns the format of a field that holds any of the types. */
+    Codec<T> codec() {
+        return new Codec<>(this::write, this::read);
+    }
+
     void write(ByteWriter out, T value) {
         Format<T> format = formatOf(value);
         out.writeVarint(format.type());
         out.writeVarint(format.version());
-        format.write().accept(out, value);
+        format.fields().write(out, value);
         out.writeNoTaggedFields();
     }
 
@@ -102,7 +91,7 @@ final class Formats<T> {
         }
         Format<T> format = versions.get(version);
         try {
-            T value = format.read().apply(in);
+            T value = format.fields().read(in);
             in.skipTaggedFields();
             return value;
         } catch (IllegalArgumentException e) {

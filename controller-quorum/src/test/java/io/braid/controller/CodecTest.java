@@ -36,6 +36,7 @@ import io.braid.image.TopicScopes;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,10 @@ class CodecTest {
                 Arguments.of(
                         new MetadataRecord.BrokerRegistered(broker),
                         "030001ac02" + ID_HEX + "016201" + ID_HEX + "01014c0168844701017201016601020100"),
+                Arguments.of(
+                        new MetadataRecord.ShardChanged(
+                                new ShardImage(3, List.of(1, 2), List.of(2), 2, 4, 5, -1, List.of(1), List.of(2))),
+                        "080103" + "020102" + "0102" + "04040501" + "0101" + "0102" + "00"),
                 Arguments.of(new MetadataRecord.BrokerUnfenced(1), "04000100"),
                 Arguments.of(new MetadataRecord.BrokerFenced(1), "05000100"),
                 Arguments.of(new MetadataRecord.BrokerUnregistered(1), "06000100"),
@@ -273,6 +278,19 @@ class CodecTest {
                 mirror(
                         new MirrorChange.SetTopicStates(7, 2, MirrorState.PROMOTED, List.of(ID)),
                         "0a00" + "07020301" + ID_HEX),
+                Arguments.of(new Command.RaiseMetadataVersion((short) 2, true), "0201020100"),
+                Arguments.of(new Command.AlterPool(1, 3, Optional.empty()), "0e0001030200"),
+                Arguments.of(
+                        new Command.RegisterBroker(
+                                1,
+                                ID,
+                                "b",
+                                List.of(ID),
+                                List.of(new Endpoint("L", "h", 9092)),
+                                Optional.of("r"),
+                                List.of(new FeatureRange("f", (short) 1, (short) 2)),
+                                3),
+                        "030001" + ID_HEX + "016201" + ID_HEX + "01014c01688447" + "010172" + "0101660102" + "0600"),
                 Arguments.of(new Command.UnfenceBroker(1, 300), "040001ac0200"),
                 Arguments.of(new Command.FenceBroker(1, 300), "050001ac0200"),
                 Arguments.of(new Command.UnregisterBroker(1), "06000100"),
@@ -350,6 +368,19 @@ class CodecTest {
                         .distinct()
                         .toList())
                 .containsExactlyInAnyOrderElementsOf(names(Command.class));
+    }
+
+    @Test
+    void everyMirrorChangeAndMoveStepHasGoldenBytes() {
+        List<String> pinned = new ArrayList<>();
+        commands().map(arguments -> arguments.get()[0]).forEach(command -> {
+            if (command instanceof Command.Mirror mirror) {
+                pinned.add(mirror.change().getClass().getName());
+            } else if (command instanceof Command.MovePartitions move) {
+                pinned.add(move.steps().get(0).action().getClass().getName());
+            }
+        });
+        assertThat(pinned).containsAll(names(MirrorChange.class)).containsAll(names(MoveStep.Action.class));
     }
 
     private static List<String> names(Class<?> sealed) {

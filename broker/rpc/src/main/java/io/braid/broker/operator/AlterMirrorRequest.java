@@ -148,17 +148,16 @@ public final class AlterMirrorRequest extends VendorMessage {
     protected void encode(ByteWriter out) {
         out.writeVarint(action.ordinal());
         out.writeString(link);
-        MirrorCodecs.writeOptional(out, properties.bootstrapServers(), ByteWriter::writeString);
-        MirrorCodecs.writeOptional(
-                out,
+        out.writeOptional(properties.bootstrapServers(), ByteWriter::writeString);
+        out.writeOptional(
                 properties.settings(),
-                (to, settings) -> MirrorCodecs.writeStrings(
-                        to,
+                (to, settings) -> to.writeList(
                         settings.reveal().entrySet().stream()
                                 .flatMap(setting -> Stream.of(setting.getKey(), setting.getValue()))
-                                .toList()));
-        MirrorCodecs.writeOptional(out, properties.prefixes(), MirrorCodecs::writeStrings);
-        MirrorCodecs.writeOptional(out, properties.bytesPerSecond(), ByteWriter::writeVarlong);
+                                .toList(),
+                        ByteWriter::writeString));
+        out.writeOptional(properties.prefixes(), (to, prefixes) -> to.writeList(prefixes, ByteWriter::writeString));
+        out.writeOptional(properties.bytesPerSecond(), ByteWriter::writeVarlong);
         MirrorCodecs.writeScope(out, scope);
     }
 
@@ -172,16 +171,16 @@ public final class AlterMirrorRequest extends VendorMessage {
         action = Action.values()[id];
         link = in.readString();
         properties = new Properties(
-                MirrorCodecs.readOptional(in, ByteReader::readString),
-                MirrorCodecs.readOptional(in, AlterMirrorRequest::readSettings),
-                MirrorCodecs.readOptional(in, MirrorCodecs::readStrings),
-                MirrorCodecs.readOptional(in, ByteReader::readVarlong));
+                in.readOptional(ByteReader::readString),
+                in.readOptional(AlterMirrorRequest::readSettings),
+                in.readOptional(from -> from.readList(ByteReader::readString)),
+                in.readOptional(ByteReader::readVarlong));
         scope = MirrorCodecs.readScope(in);
     }
 
     /** Reads alternating keys and values. */
     private static SecretSettings readSettings(ByteReader in) {
-        List<String> pairs = MirrorCodecs.readStrings(in);
+        List<String> pairs = in.readList(ByteReader::readString);
         if (pairs.size() % 2 != 0 || pairs.size() > 2 * Limits.MAX_CONFIG_KEYS) {
             throw new MalformedException("invalid number of keys and values: " + pairs.size());
         }
