@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.image.ControllerImage;
 import io.braid.log.disk.CheckedProperties;
 import io.braid.protocol.network.ReservedPort;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo.VoterInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.io.IOException;
@@ -172,7 +173,7 @@ public final class ControllerDiscovery {
         for (ControllerImage me : found) {
             if (me.nodeId() == self.nodeId() && me.raftPort() != self.port()) {
                 try {
-                    ReservedPort.of(new InetSocketAddress(raft.bindHost(), me.raftPort()))
+                    ReservedPort.of(NodeRuntime.SYSTEM, new InetSocketAddress(raft.bindHost(), me.raftPort()))
                             .close();
                 } catch (IOException e) {
                     throw new IOException(

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ final class LocalControllerChannel implements ControllerChannel {
     private final ControllerService service;
     private final int nodeId;
     private final ConnectionState connection = new ConnectionState(
+            NodeRuntime.SYSTEM,
             IDS.getAndDecrement(),
             "local",
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -5,6 +5,7 @@ import io.braid.log.disk.Uninterrupted;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -138,7 +139,7 @@ public final class QuorumController implements AutoCloseable {
                         raft.tls());
             }
             QuorumConfig config = raft;
-            node = Uninterrupted.call(() -> QuorumNode.start(config, members, fatal));
+            node = Uninterrupted.call(NodeRuntime.SYSTEM, () -> QuorumNode.start(config, members, fatal));
             ControllerService service =
                     new ControllerService(node, settings.service().withControllers(controllers));
             server.serve(service);

@@ -20,6 +20,7 @@ import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
 import io.braid.quorum.SocketControllerChannel;
@@ -192,7 +193,7 @@ public final class BraidNode implements AutoCloseable {
     @Override
     public void close() {
         try {
-            Uninterrupted.call(() -> {
+            Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
                 closeAll();
                 return null;
             });
@@ -226,10 +227,11 @@ public final class BraidNode implements AutoCloseable {
         NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics());
         archive = opened(new ArchiveRole(config, platform));
-        Map<Path, LogDirectory> directories = Uninterrupted.call(() -> openDirectories(metrics));
+        Map<Path, LogDirectory> directories = Uninterrupted.call(NodeRuntime.SYSTEM, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
             metas.add(Uninterrupted.call(
+                    NodeRuntime.SYSTEM,
                     () -> MetaProperties.open(path, config.node().nodeId())));
         }
         archive.onDirectoriesOpened(directories.keySet().iterator().next(), metas);
@@ -262,18 +264,20 @@ public final class BraidNode implements AutoCloseable {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }
         if (config.node().isBroker()) {
-            broker = opened(Uninterrupted.call(() -> new BrokerRole(
-                    config,
-                    platform,
-                    heap,
-                    security,
-                    directories,
-                    logConfig(),
-                    archive,
-                    ports.clients(),
-                    group,
-                    metrics,
-                    this::quorumInfo)));
+            broker = opened(Uninterrupted.call(
+                    NodeRuntime.SYSTEM,
+                    () -> new BrokerRole(
+                            config,
+                            platform,
+                            heap,
+                            security,
+                            directories,
+                            logConfig(),
+                            archive,
+                            ports.clients(),
+                            group,
+                            metrics,
+                            this::quorumInfo)));
             register(
                     directories.values(),
                     metas.get(0),
@@ -334,7 +338,7 @@ public final class BraidNode implements AutoCloseable {
                         + ", but the controllers (controller.quorum.voters) belong to cluster " + broker.clusterId()
                         + "; correct one of the two settings");
             }
-            Uninterrupted.call(() -> {
+            Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
                 meta.save(broker.clusterId(), broker.brokerEpoch());
                 return null;
             });

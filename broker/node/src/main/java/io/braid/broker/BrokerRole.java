@@ -37,6 +37,7 @@ import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.ReservedPort;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
@@ -151,6 +152,7 @@ final class BrokerRole implements AutoCloseable {
         this.metadata = new SessionMetadata(metrics.commands(), () -> heap.limit(HeapShares.Kind.METADATA));
         heap.track(HeapShares.Kind.METADATA, () -> metadata.image().footprint());
         this.shards = new Shards(
+                NodeRuntime.SYSTEM,
                 new ReplicaConfig(
                         config.node().nodeId(),
                         logConfig.flush(),
@@ -197,7 +199,8 @@ final class BrokerRole implements AutoCloseable {
                 CleanerConfig.of(config.values()),
                 shards,
                 CompactedTopics.following(metadata::image, topicSettings),
-                new LeftoverOriginals(config.node().nodeId(), moves, topicSettings, survivors, peers),
+                new LeftoverOriginals(
+                        NodeRuntime.SYSTEM, config.node().nodeId(), moves, topicSettings, survivors, peers),
                 metrics.cleaner());
         handlers.stored().addTo(peerHandlers);
         handlers.mirroring().addTo(peerHandlers);

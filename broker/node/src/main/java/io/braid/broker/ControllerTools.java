@@ -16,6 +16,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerServer;
 import io.braid.quorum.QuorumController;
@@ -77,6 +78,11 @@ final class ControllerTools implements MetadataSource {
     @Override
     public ClusterImage image() {
         return controller.node().image();
+    }
+
+    @Override
+    public NodeRuntime runtime() {
+        return NodeRuntime.SYSTEM;
     }
 
     @Override

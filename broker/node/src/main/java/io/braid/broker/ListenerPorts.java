@@ -6,6 +6,7 @@ import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.protocol.network.ReservedPort;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ final class ListenerPorts implements AutoCloseable {
     /** @param value the key's value, for the error message */
     private void reserveOne(ConfigKey<?> key, Object value, HostPort address, List<ReservedPort> into) {
         try {
-            into.add(ReservedPort.of(address.toBind()));
+            into.add(ReservedPort.of(NodeRuntime.SYSTEM, address.toBind()));
         } catch (IOException | RuntimeException e) {
             unavailable.add(key.name() + "=" + value + " (" + reason(address, e) + ")");
         }

@@ -84,7 +84,6 @@ import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.shard.ShardTransactions;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
@@ -99,6 +98,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.message.QuorumInfo;
@@ -214,7 +214,6 @@ final class NodeHandlers implements AutoCloseable {
                 new ConfiguredTopicRules(topicSettings, stored::writeBlock),
                 authorizer,
                 checkers,
-                System::currentTimeMillis,
                 metrics.traffic(),
                 clients.responses());
         ProducerIds producerIds = new ProducerIds(config.node().nodeId(), metadata);
@@ -245,8 +244,7 @@ final class NodeHandlers implements AutoCloseable {
                                 minInSyncReplicas,
                                 coldReads),
                         this::join,
-                        new ThreadTimer("braid-groups"),
-                        SteadyClock.SYSTEM::nowMs,
+                        new ThreadTimer(NodeRuntime.SYSTEM, "braid-groups"),
                         new Workers(background, readers, offsetWriters),
                         coordinatorMemory,
                         offsets,
@@ -274,7 +272,7 @@ final class NodeHandlers implements AutoCloseable {
                 groups,
                 peers,
                 producerIds,
-                new ThreadTimer("braid-transactions"),
+                new ThreadTimer(NodeRuntime.SYSTEM, "braid-transactions"),
                 background,
                 coordinatorMemory,
                 metrics.transactions()));
@@ -300,7 +298,7 @@ final class NodeHandlers implements AutoCloseable {
                 .kafka(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(lookup))
                 .kafka(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(lookup))
                 .kafka(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersHandler(held, metadata, authorizer))
-                .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(lookup, topicSettings::of));
+                .kafka(ApiKeys.DELETE_RECORDS, new DeleteRecordsHandler(NodeRuntime.SYSTEM, lookup, topicSettings::of));
         ScanService scans = new ScanService(
                 shards,
                 metadata,
@@ -440,7 +438,7 @@ final class NodeHandlers implements AutoCloseable {
                 Runtime.getRuntime().maxMemory(),
                 ClientMemory.isPerUser(config),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        telemetry = new ClientTelemetry(config.values(), metadata::image, pushed, telemetryDecoder);
+        telemetry = new ClientTelemetry(NodeRuntime.SYSTEM, config.values(), metadata::image, pushed, telemetryDecoder);
         telemetry.addTo(builder);
         metrics.telemetry()
                 .bind(new TelemetryMetrics.Source(
@@ -450,7 +448,7 @@ final class NodeHandlers implements AutoCloseable {
                         telemetry.pushHandler()::droppedSeries,
                         telemetry.pushed()::writeTo));
         table = builder.build(ApiDescriptors.guard(authorizer));
-        responses = new ResponseLimits(clients.responses(), table);
+        responses = new ResponseLimits(NodeRuntime.SYSTEM, clients.responses(), table);
         throttle = new ClientThrottle(table, metadata::image, authorizer, quotas, memory.requestBytes());
     }
 

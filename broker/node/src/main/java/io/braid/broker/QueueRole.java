@@ -24,11 +24,11 @@ import io.braid.broker.queue.session.ShareServices;
 import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.Executor;
 
 /** Wires the components of queues: delivery, share sessions, dead letters and administration. Thread-safe after construction. */
@@ -74,8 +74,7 @@ final class QueueRole implements AutoCloseable {
                 node.shards(),
                 fetch.topicNames(),
                 node.readers(),
-                new ThreadTimer("braid-queues"),
-                SteadyClock.SYSTEM::nowMs,
+                new ThreadTimer(NodeRuntime.SYSTEM, "braid-queues"),
                 node.memory(),
                 settings::of,
                 this::retention,

@@ -22,6 +22,7 @@ import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -85,6 +86,7 @@ final class ReplicationRole implements AutoCloseable {
         ReplicatedShards replicated = new ReplicatedShards(shards);
         this.peers = new PeerHighWatermarks(membership, group, tls.options());
         this.handler = new ReplicationHandler(
+                NodeRuntime.SYSTEM,
                 brokerId,
                 replicated,
                 replicated,

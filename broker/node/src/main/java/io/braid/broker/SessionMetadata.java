@@ -6,6 +6,7 @@ import io.braid.broker.metrics.CommandMetrics;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ImageListener;
 import io.braid.quorum.message.AlterQuorumRequest;
@@ -74,6 +75,11 @@ final class SessionMetadata implements MetadataSource {
 
     CompletableFuture<DescribeBalancerResponse> describeBalancer() {
         return session.requestFromActive(new DescribeBalancerRequest(), DescribeBalancerResponse.class);
+    }
+
+    @Override
+    public NodeRuntime runtime() {
+        return NodeRuntime.SYSTEM;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.braid.log.disk;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -23,9 +24,11 @@ public final class Uninterrupted {
 
     /** Returns the result of the work, or throws its exception. Preserves the caller's interrupt status. */
     @SuppressWarnings("unchecked") // the work throws no other checked exception
-    public static <T, E extends Exception> T call(Work<T, E> work) throws E, IOException {
+    public static <T, E extends Exception> T call(NodeRuntime runtime, Work<T, E> work) throws E, IOException {
         FutureTask<T> task = new FutureTask<>(work::call);
-        new Thread(task, "braid-uninterrupted").start();
+        Thread thread = runtime.thread("braid-uninterrupted", task);
+        thread.setDaemon(Thread.currentThread().isDaemon()); // inherited by the threads that libraries start
+        thread.start();
         boolean interrupted = false;
         try {
             while (true) {

@@ -1,10 +1,11 @@
 package io.braid.log.remote;
 
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.protocol.runtime.NodeClock;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,30 +15,24 @@ import java.util.concurrent.TimeUnit;
 public final class RemoteScans {
     private static final int THREADS = 16;
     private static final int MAX_QUEUED = 1024;
-    private static final Executor POOL = pool();
 
-    private RemoteScans() {}
+    private final NodeClock clock;
+    private final Executor pool;
 
-    private static Executor pool() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED), task -> {
-                    Thread thread = new Thread(task, "braid-archive-scan");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    public RemoteScans(NodeRuntime runtime) {
+        this.clock = runtime;
+        this.pool = runtime.pool("braid-archive-scan", THREADS, 1, new LinkedBlockingQueue<>(MAX_QUEUED));
     }
 
     /**
      * Runs a task whose waits fail with {@link SegmentDeletedException} after a timeout, which includes the time in the
      * queue. Returns false if the queue is full.
      */
-    public static boolean tryRun(long timeoutMs, Runnable task) {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    public boolean tryRun(long timeoutMs, Runnable task) {
+        long deadlineNs = clock.nowNs() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         try {
-            POOL.execute(() -> {
-                RemoteWaits waits = RemoteWaits.allow(() -> System.nanoTime() - deadlineNs >= 0);
+            pool.execute(() -> {
+                RemoteWaits waits = RemoteWaits.allow(() -> clock.nowNs() - deadlineNs >= 0);
                 try (waits) {
                     task.run();
                 }

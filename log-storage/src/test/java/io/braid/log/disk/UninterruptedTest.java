@@ -3,6 +3,7 @@ package io.braid.log.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,7 @@ class UninterruptedTest {
                 FileChannel.open(temp.resolve("f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             int written;
             try {
-                written = Uninterrupted.call(() -> {
+                written = Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
                     caller.interrupt();
                     return file.write(ByteBuffer.allocate(3));
                 });
@@ -37,7 +38,7 @@ class UninterruptedTest {
     void callerReceivesExceptionThrownByTheWork() {
         IOException failure = new IOException("disk failure");
 
-        assertThatThrownBy(() -> Uninterrupted.call(() -> {
+        assertThatThrownBy(() -> Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
                     throw failure;
                 }))
                 .isSameAs(failure);

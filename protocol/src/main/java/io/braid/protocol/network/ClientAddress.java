@@ -4,14 +4,18 @@ package io.braid.protocol.network;
 final class ClientAddress {
     int connections; // guarded by the quota
 
-    private volatile long advancedNs = System.nanoTime();
+    private volatile long advancedNs;
+
+    ClientAddress(long nowNs) {
+        advancedNs = nowNs;
+    }
 
     /** Records that one of the connections has completed a setup step. */
     void advance(long nowNs) {
         advancedNs = nowNs;
     }
 
-    /** Returns the {@link System#nanoTime} of the last completed step, or else of the first connection. */
+    /** Returns the time of the last completed step, or else of the first connection. */
     long advancedNs() {
         return advancedNs;
     }

@@ -6,6 +6,7 @@ import io.braid.protocol.FrameReadable;
 import io.braid.protocol.MessageEncoder;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.ViewTag;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,6 +47,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
     /** The maximum response size, sufficient for a metadata snapshot or a fetch. */
     private static final int MAX_FRAME_BYTES = 128 << 20;
 
+    private final NodeRuntime runtime;
     private final ApiCatalog catalog;
     private final String peer;
     private final String clientId;
@@ -95,7 +97,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
         }
     }
 
-    ClientConnection(ApiCatalog catalog, String peer, ConnectOptions options) {
+    ClientConnection(NodeRuntime runtime, ApiCatalog catalog, String peer, ConnectOptions options) {
+        this.runtime = runtime;
         this.catalog = catalog;
         this.peer = peer;
         this.clientId = options.clientId();
@@ -151,7 +154,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
 
     /** Extends the timeout while a large response is still arriving or is waiting for memory. */
     private void onTimeout(Call call, Duration timeout) {
-        boolean comes = reader.insideFrame() && System.nanoTime() - lastReadNs < timeout.toNanos();
+        boolean comes = reader.insideFrame() && runtime.nowNs() - lastReadNs < timeout.toNanos();
         if (!call.response.isDone() && isOpen() && (comes || reader.waitsForMemory())) {
             call.timeout = context.executor()
                     .schedule(() -> onTimeout(call, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -216,7 +219,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
 
     @Override
     public void channelRead(ChannelHandlerContext ignored, Object message) {
-        lastReadNs = System.nanoTime();
+        lastReadNs = runtime.nowNs();
         reader.onRead((ByteBuf) message);
     }
 

@@ -65,17 +65,17 @@ public final class ConnectionQuota {
     /**
      * Registers a connection, or returns empty if it is rejected. Each registered connection must call {@link #leave}.
      */
-    Optional<ClientAddress> enter(InetAddress address) {
-        return admission.test(address) ? count(address) : Optional.empty();
+    Optional<ClientAddress> enter(InetAddress address, long nowNs) {
+        return admission.test(address) ? count(address, nowNs) : Optional.empty();
     }
 
-    private synchronized Optional<ClientAddress> count(InetAddress address) {
+    private synchronized Optional<ClientAddress> count(InetAddress address, long nowNs) {
         ClientAddress from = open.get(address);
         if (total >= limits.total() || (from == null ? 0 : from.connections) >= limits.of(address)) {
             return Optional.empty();
         }
         if (from == null) {
-            from = new ClientAddress();
+            from = new ClientAddress(nowNs);
             open.put(address, from);
         }
         from.connections++;

@@ -1,6 +1,7 @@
 package io.braid.protocol.network;
 
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionState {
     private static final Logger log = LoggerFactory.getLogger(ConnectionState.class);
 
+    private final NodeRuntime runtime;
     private final long id;
     private final String listener;
     private final InetSocketAddress remoteAddress;
@@ -35,8 +37,9 @@ public final class ConnectionState {
      *
      * @param id unique in this process
      */
-    public ConnectionState(long id, String listener, InetSocketAddress remoteAddress, Principal principal) {
-        this(id, listener, remoteAddress, principal, ImmediateEventExecutor.INSTANCE);
+    public ConnectionState(
+            NodeRuntime runtime, long id, String listener, InetSocketAddress remoteAddress, Principal principal) {
+        this(runtime, id, listener, remoteAddress, principal, ImmediateEventExecutor.INSTANCE);
     }
 
     /**
@@ -46,6 +49,17 @@ public final class ConnectionState {
      */
     public ConnectionState(
             long id, String listener, InetSocketAddress remoteAddress, Principal principal, EventExecutor eventLoop) {
+        this(NodeRuntime.of(eventLoop), id, listener, remoteAddress, principal, eventLoop);
+    }
+
+    private ConnectionState(
+            NodeRuntime runtime,
+            long id,
+            String listener,
+            InetSocketAddress remoteAddress,
+            Principal principal,
+            EventExecutor eventLoop) {
+        this.runtime = runtime;
         this.id = id;
         this.eventLoop = Objects.requireNonNull(eventLoop, "eventLoop");
         this.listener = Objects.requireNonNull(listener, "listener");
@@ -56,6 +70,10 @@ public final class ConnectionState {
     /** Returns an id that is unique in this process. */
     public long id() {
         return id;
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
     }
 
     public String listener() {
@@ -103,7 +121,7 @@ public final class ConnectionState {
     /**
      * Records a successful authentication or re-authentication.
      *
-     * @param endNs the {@link System#nanoTime} at which the session expires, or 0 if it never does
+     * @param endNs the {@link NodeRuntime#nowNs} at which the session expires, or 0 if it never does
      */
     public void logIn(Principal shown, long endNs) {
         principal = shown;

@@ -45,7 +45,7 @@ public final class ProtocolClient implements AutoCloseable {
     /** Connects with the given client id, timeouts and TLS settings. */
     public static CompletableFuture<ProtocolClient> connect(
             String host, int port, ApiCatalog catalog, EventLoopGroup group, ConnectOptions options) {
-        ClientConnection connection = new ClientConnection(catalog, host + ":" + port, options);
+        ClientConnection connection = new ClientConnection(NodeRuntime.of(group), catalog, host + ":" + port, options);
         CompletableFuture<ProtocolClient> connected = new CompletableFuture<>();
         CompletableFuture<Void> secured = new CompletableFuture<>();
         ChannelFuture channel = new Bootstrap()

@@ -14,7 +14,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -46,18 +46,26 @@ public final class ProtocolServer implements AutoCloseable {
     private static final long REJECTION_WARNING_NS = TimeUnit.SECONDS.toNanos(10);
     private static final AtomicLong CONNECTION_IDS = new AtomicLong();
 
+    private final NodeRuntime runtime;
     private final ServerConfig config;
     private final ApiCatalog catalog;
     private final RequestHandler handler;
     private final NetworkListener listener;
-    private final DefaultChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
-    private final AtomicLong rejectionWarnedNs = new AtomicLong(System.nanoTime() - REJECTION_WARNING_NS);
+    private final DefaultChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
+    private final AtomicLong rejectionWarnedNs;
     private final TlsTurns handshakes = new TlsTurns();
     private final AtomicBoolean closed = new AtomicBoolean();
     private Channel acceptor; // set once, in bind
     private Future<?> sweep; // set once, in bind
 
-    private ProtocolServer(ServerConfig config, ApiCatalog catalog, RequestHandler handler, NetworkListener listener) {
+    private ProtocolServer(
+            NodeRuntime runtime,
+            ServerConfig config,
+            ApiCatalog catalog,
+            RequestHandler handler,
+            NetworkListener listener) {
+        this.runtime = runtime;
+        this.rejectionWarnedNs = new AtomicLong(runtime.nowNs() - REJECTION_WARNING_NS);
         this.config = Objects.requireNonNull(config, "config");
         this.catalog = Objects.requireNonNull(catalog, "catalog");
         this.handler = Objects.requireNonNull(handler, "handler");
@@ -89,7 +97,7 @@ public final class ProtocolServer implements AutoCloseable {
             RequestHandler handler,
             NetworkListener listener)
             throws IOException {
-        ProtocolServer server = new ProtocolServer(config, catalog, handler, listener);
+        ProtocolServer server = new ProtocolServer(NodeRuntime.of(group), config, catalog, handler, listener);
         server.start(group, socket);
         return server;
     }
@@ -97,7 +105,7 @@ public final class ProtocolServer implements AutoCloseable {
     private void start(EventLoopGroup group, SocketOptions socket) throws IOException {
         ChannelFuture bound = socket.applyTo(new ServerBootstrap())
                 .group(group)
-                .channelFactory(NodeRuntime.of(group).serverSockets())
+                .channelFactory(runtime.serverSockets())
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -171,12 +179,12 @@ public final class ProtocolServer implements AutoCloseable {
 
     /** Checks one batch of connections and schedules the rest, so that the event loop keeps serving clients. */
     private void closeIdle(Iterator<Channel> rest) {
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nowNs();
         for (int i = 0; i < IDLE_SCAN_BATCH && rest.hasNext(); i++) {
             Channel channel = rest.next();
             connectionOf(channel)
                     .filter(connection -> connection.mayBeOverdue(nowNs))
-                    .ifPresent(connection -> onLoopOf(channel, () -> connection.closeIfIdle(System.nanoTime())));
+                    .ifPresent(connection -> onLoopOf(channel, () -> connection.closeIfIdle(runtime.nowNs())));
         }
         if (rest.hasNext() && !closed.get()) {
             acceptor.eventLoop().schedule(() -> closeIdle(rest), 1, TimeUnit.MILLISECONDS);
@@ -205,7 +213,7 @@ public final class ProtocolServer implements AutoCloseable {
                 channel.close();
                 return;
             }
-            Optional<ClientAddress> from = config.connections().enter(peer.getAddress());
+            Optional<ClientAddress> from = config.connections().enter(peer.getAddress(), runtime.nowNs());
             if (from.isEmpty()) {
                 reject(channel, peer);
                 return;
@@ -235,7 +243,7 @@ public final class ProtocolServer implements AutoCloseable {
         }
 
         private void reject(SocketChannel channel, InetSocketAddress peer) {
-            long nowNs = System.nanoTime();
+            long nowNs = runtime.nowNs();
             long warnedNs = rejectionWarnedNs.get();
             if (nowNs - warnedNs > REJECTION_WARNING_NS && rejectionWarnedNs.compareAndSet(warnedNs, nowNs)) {
                 log.warn(

@@ -2,6 +2,7 @@ package io.braid.protocol.network;
 
 import io.braid.protocol.DecodedRequest;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetSocketAddress;
@@ -86,7 +87,7 @@ public final class RequestContext {
                 0,
                 clientId,
                 body,
-                System.nanoTime(),
+                connection.runtime().nowNs(),
                 sizeBytes,
                 sink,
                 FrameLease.NONE,
@@ -203,7 +204,7 @@ public final class RequestContext {
         return connection.remoteAddress();
     }
 
-    /** Returns the {@link System#nanoTime} at which the frame was completely received. */
+    /** Returns the {@link NodeRuntime#nowNs} at which the frame was completely received. */
     public long receivedNs() {
         return receivedNs;
     }
@@ -215,6 +216,10 @@ public final class RequestContext {
 
     public ConnectionState connection() {
         return connection;
+    }
+
+    public NodeRuntime runtime() {
+        return connection.runtime();
     }
 
     /**
@@ -349,7 +354,7 @@ public final class RequestContext {
     }
 
     private void complete(Object result) {
-        completedNs = System.nanoTime();
+        completedNs = connection.runtime().nowNs();
         if (!OUTCOME.compareAndSet(this, null, result)) {
             throw new IllegalStateException("request with key " + apiKey + " was completed twice on " + connection);
         }

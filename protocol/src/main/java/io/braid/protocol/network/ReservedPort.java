@@ -1,5 +1,6 @@
 package io.braid.protocol.network;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -28,17 +29,17 @@ public final class ReservedPort implements AutoCloseable {
      * @param address port 0 selects a free port
      * @throws IOException if the address is in use or cannot be bound on this machine
      */
-    public static ReservedPort of(InetSocketAddress address) throws IOException {
+    public static ReservedPort of(NodeRuntime runtime, InetSocketAddress address) throws IOException {
         try {
-            return of(address, false);
+            return of(runtime, address, false);
         } catch (IOException e) {
             // Lingering connections of an exited process prevent binding without SO_REUSEADDR.
-            return of(address, true);
+            return of(runtime, address, true);
         }
     }
 
-    private static ReservedPort of(InetSocketAddress address, boolean share) throws IOException {
-        SocketChannel socket = SocketChannel.open();
+    private static ReservedPort of(NodeRuntime runtime, InetSocketAddress address, boolean share) throws IOException {
+        SocketChannel socket = runtime.transport().openSocketChannel();
         try {
             socket.setOption(StandardSocketOptions.SO_REUSEADDR, share).bind(address);
             return new ReservedPort(socket);

@@ -7,6 +7,7 @@ import io.braid.protocol.HeapMeter;
 import io.braid.protocol.InvalidRequestException;
 import io.braid.protocol.MessageEncoder;
 import io.braid.protocol.RequestDecoder;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -50,6 +51,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     /** A decoded request up to this size does not count as in-flight bytes if it no longer needs its frame. */
     private static final int SMALL_REQUEST_BYTES = 4 << 10;
 
+    private final NodeRuntime runtime;
     private final ConnectionState state;
     private final ServerConfig config;
     private final ApiCatalog catalog;
@@ -79,10 +81,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     private boolean inRead; // between channelRead and channelReadComplete, which flushes
     private boolean unflushed;
     private boolean paused;
-    private long mutedUntilNs = System.nanoTime(); // set when the client exceeds its quota
+    private long mutedUntilNs; // set when the client exceeds its quota
     private boolean closing; // no more requests are accepted
     private boolean closed;
-    private volatile long lastActivityNs = System.nanoTime();
+    private volatile long lastActivityNs;
     private volatile boolean insideFrame; // the reader's last state, for other threads
 
     ServerConnection(
@@ -93,6 +95,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
             RequestHandler handler,
             NetworkListener listener) {
         this.state = state;
+        this.runtime = state.runtime();
+        this.mutedUntilNs = runtime.nowNs();
+        this.lastActivityNs = runtime.nowNs();
         this.config = config;
         this.catalog = catalog;
         this.handler = handler;
@@ -105,7 +110,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 config.budgets().requests().isUnlimited() ? HeapMeter.NONE : requestMemory);
         this.reader = new FrameReader(this, config.inFlightBytes());
         ConnectionSetup.Step first = config.security().tls().isPresent() ? ConnectionSetup.Step.HELLO : afterTls();
-        this.setup = new ConnectionSetup(from, first, System.nanoTime());
+        this.setup = new ConnectionSetup(from, first, runtime.nowNs());
     }
 
     private ConnectionSetup.Step afterTls() {
@@ -128,12 +133,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     @Override
     public void userEventTriggered(ChannelHandlerContext ignored, Object event) {
         if (event == HandshakeTurn.QUEUED) {
-            setup.await(ConnectionSetup.Step.TURN, System.nanoTime());
+            setup.await(ConnectionSetup.Step.TURN, runtime.nowNs());
         } else if (event == HandshakeTurn.STARTED) {
-            lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
+            lastActivityNs = runtime.nowNs(); // the delay was not the peer's fault
             setup.await(ConnectionSetup.Step.HANDSHAKE, lastActivityNs);
         } else if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
-            setup.await(afterTls(), System.nanoTime());
+            setup.await(afterTls(), runtime.nowNs());
             try {
                 state.identify(config.security()
                         .names()
@@ -170,7 +175,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     public void channelReadComplete(ChannelHandlerContext ignored) {
         inRead = false;
         insideFrame = reader.insideFrame();
-        lastActivityNs = System.nanoTime();
+        lastActivityNs = runtime.nowNs();
         flush();
     }
 
@@ -214,7 +219,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void onFrame(ByteBuf buffer, int index, int length, int chargedBytes) {
-        long receivedNs = System.nanoTime();
+        long receivedNs = runtime.nowNs();
         if (state.awaitsBareLogin()) {
             onBareLogin(buffer, index, length, chargedBytes, receivedNs);
             return;
@@ -308,13 +313,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean muted() {
-        return System.nanoTime() - mutedUntilNs < 0;
+        return runtime.nowNs() - mutedUntilNs < 0;
     }
 
     /** Pauses reading for the given time. In-flight requests still get their responses. */
     @Override
     public void mute(int ms) {
-        long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        long untilNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
         if (untilNs - mutedUntilNs > 0) {
             mutedUntilNs = untilNs;
         }
@@ -337,7 +342,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onMemory(Runnable resume) {
         later(() -> {
-            lastActivityNs = System.nanoTime(); // the delay was not the peer's fault
+            lastActivityNs = runtime.nowNs(); // the delay was not the peer's fault
             resume.run();
             continueReading();
         });
@@ -470,7 +475,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
             head = requests.peek();
         }
         if (!inRead) {
-            lastActivityNs = System.nanoTime();
+            lastActivityNs = runtime.nowNs();
             flush();
             continueReading();
         }
@@ -496,7 +501,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
     /** Writes a response. Returns false, and leaves the request untouched, if it has to wait for memory. */
     private boolean write(RequestContext request) {
         if (setup.awaits(ConnectionSetup.Step.LOGIN) && state.loggedIn()) {
-            setup.await(ConnectionSetup.Step.NOTHING, System.nanoTime());
+            setup.await(ConnectionSetup.Step.NOTHING, runtime.nowNs());
             if (!admitUser()) {
                 release(request);
                 return true;
@@ -547,7 +552,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 request.apiVersion(),
                 responseBytes,
                 request.completedNs() - received,
-                System.nanoTime() - received);
+                runtime.nowNs() - received);
         return true;
     }
 

@@ -1,5 +1,6 @@
 package io.braid.protocol.network;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.EventExecutor;
@@ -33,7 +34,7 @@ public final class TlsTurns {
                 (task, delayNs) -> {
                     var unused = loop.schedule(task, delayNs, TimeUnit.NANOSECONDS);
                 },
-                System::nanoTime);
+                NodeRuntime.of(loop)::nowNs);
     }
 
     /** Returns the number of queued handshakes. May be called on any thread. */

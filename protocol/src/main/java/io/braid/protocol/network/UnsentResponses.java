@@ -1,5 +1,6 @@
 package io.braid.protocol.network;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 final class UnsentResponses {
     private static final int FREE_BYTES = 32 << 10;
 
+    private final NodeRuntime runtime;
     private final ConnectionShare share;
     private long encodedBytes; // since the connection opened
     private long sentBytes; // a lower bound, since the connection opened
@@ -20,6 +22,7 @@ final class UnsentResponses {
     private volatile boolean charged;
 
     UnsentResponses(SharedBudget budget, ConnectionState connection) {
+        this.runtime = connection.runtime();
         this.share = new ConnectionShare(budget, connection, FREE_BYTES);
     }
 
@@ -47,7 +50,7 @@ final class UnsentResponses {
         if (!charged && share.isCharged()) {
             charged = true;
             seenRejections = share.budget().rejections();
-            progressNs = System.nanoTime();
+            progressNs = runtime.nowNs();
         }
         return true;
     }
@@ -71,7 +74,7 @@ final class UnsentResponses {
             if (charged) {
                 share.shrinkTo(encodedBytes - sentBytes);
                 charged = share.isCharged();
-                progressNs = System.nanoTime();
+                progressNs = runtime.nowNs();
             }
         }
     }

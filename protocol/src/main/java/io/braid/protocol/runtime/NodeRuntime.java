@@ -42,10 +42,30 @@ public record NodeRuntime(
         ScheduledExecutorService timers,
         ThreadFactory threads,
         ThreadFactory loopThreads,
-        SelectorProvider transport)
+        SelectorProvider transport,
+        SteadyClock steady)
         implements NodeClock {
     /** The runtime of a real process. */
     public static final NodeRuntime SYSTEM = SystemRuntime.create();
+
+    public NodeRuntime(
+            NodeClock clock,
+            RandomGenerator random,
+            RandomGenerator fastRandom,
+            ScheduledExecutorService timers,
+            ThreadFactory threads,
+            ThreadFactory loopThreads,
+            SelectorProvider transport) {
+        this(
+                clock,
+                random,
+                fastRandom,
+                timers,
+                threads,
+                loopThreads,
+                transport,
+                new SteadyClock(clock::wallMs, clock::nowNs));
+    }
 
     /** Returns the runtime that created an event loop or its group, or {@link #SYSTEM} for a plain Netty group. */
     public static NodeRuntime of(EventExecutorGroup loops) {
@@ -71,6 +91,11 @@ public record NodeRuntime(
     @Override
     public long wallMs() {
         return clock.wallMs();
+    }
+
+    /** Returns the time of the node's {@link SteadyClock}, whose deadlines are valid on all threads. */
+    public long steadyMs() {
+        return steady.nowMs();
     }
 
     /** Like {@link Uuid#randomUuid}, returns a version 4 id whose string does not look like a command-line option. */

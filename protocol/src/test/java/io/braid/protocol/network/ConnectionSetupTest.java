@@ -9,7 +9,7 @@ class ConnectionSetupTest {
     private static final long LIMIT_NS = 1_000;
 
     private final long startNs = System.nanoTime() + 1_000_000_000;
-    private final ClientAddress address = new ClientAddress();
+    private final ClientAddress address = new ClientAddress(System.nanoTime());
 
     private ConnectionSetup first(Step awaited) {
         address.advance(startNs);

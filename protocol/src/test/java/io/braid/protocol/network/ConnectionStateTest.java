@@ -3,6 +3,7 @@ package io.braid.protocol.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,11 @@ class ConnectionStateTest {
     @Test
     void keepsTheLatestValueOfEachClass() {
         ConnectionState state = new ConnectionState(
-                1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
+                NodeRuntime.SYSTEM,
+                1,
+                "PLAINTEXT",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                Principal.ANONYMOUS);
         assertThat(state.get(String.class)).isEmpty();
 
         state.put("first");

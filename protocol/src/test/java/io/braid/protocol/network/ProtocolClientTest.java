@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -331,7 +332,11 @@ class ProtocolClientTest {
             public void close(RequestContext request, String reason) {}
         };
         ConnectionState local = new ConnectionState(
-                1, "IN-PROCESS", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Principal.ANONYMOUS);
+                NodeRuntime.SYSTEM,
+                1,
+                "IN-PROCESS",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Principal.ANONYMOUS);
         echo(new RequestContext(local, EchoMessage.KEY, (short) 1, "me", EchoMessage.of(payload(5)), sink));
         assertThat(responses).hasSize(1);
     }

@@ -3,6 +3,7 @@ package io.braid.protocol.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -25,16 +26,18 @@ class ReservedPortTest {
 
     @Test
     void portIsExclusiveAndRefusesConnectionsUntilHandedOver() throws IOException {
-        try (ReservedPort reserved = ReservedPort.of(at(0))) {
+        try (ReservedPort reserved = ReservedPort.of(NodeRuntime.SYSTEM, at(0))) {
             int port = reserved.port();
-            assertThatThrownBy(() -> ReservedPort.of(at(port))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> ReservedPort.of(NodeRuntime.SYSTEM, at(port)))
+                    .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> listen(port)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port))
                     .isInstanceOf(ConnectException.class);
             try (ServerSocket server = reserved.handOver(() -> listen(port));
                     Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 assertThat(client.getPort()).isEqualTo(server.getLocalPort());
-                assertThatThrownBy(() -> ReservedPort.of(at(port))).isInstanceOf(IOException.class);
+                assertThatThrownBy(() -> ReservedPort.of(NodeRuntime.SYSTEM, at(port)))
+                        .isInstanceOf(IOException.class);
             }
         }
     }
@@ -50,7 +53,7 @@ class ReservedPortTest {
                 assertThat(received.read()).isNegative();
             }
         }
-        try (ReservedPort reserved = ReservedPort.of(at(port));
+        try (ReservedPort reserved = ReservedPort.of(NodeRuntime.SYSTEM, at(port));
                 ServerSocket server = reserved.handOver(() -> listen(port))) {
             assertThat(server.getLocalPort()).isEqualTo(port);
         }

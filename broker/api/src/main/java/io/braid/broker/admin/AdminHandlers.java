@@ -93,13 +93,18 @@ public record AdminHandlers(
                 .kafka(
                         ApiKeys.METADATA,
                         new MetadataHandler(
-                                views, authorizer, new TopicAutoCreator(creator), this::mayAutoCreate, background))
+                                metadata.runtime(),
+                                views,
+                                authorizer,
+                                new TopicAutoCreator(creator),
+                                this::mayAutoCreate,
+                                background))
                 .kafka(
                         ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                         new DescribeTopicPartitionsHandler(
                                 views, authorizer, node.requests().maxDescribedPartitions(), background))
                 .kafka(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(views, authorizer))
-                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum, System::currentTimeMillis))
+                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum, metadata.runtime()::wallMs))
                 .kafka(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(nodeId, metadata, logDirs, background))
                 .vendor(
                         PageApis.api(PageApis.TOPIC_SUMS),
@@ -107,7 +112,7 @@ public record AdminHandlers(
                 .vendor(
                         PageApis.api(PageApis.DELETE_TOPICS),
                         new DeletePrefixHandler(
-                                metadata, authorizer, topics.deleteEnabled(), System::nanoTime, background))
+                                metadata, authorizer, topics.deleteEnabled(), metadata.runtime()::nowNs, background))
                 .kafka(ApiKeys.CREATE_TOPICS, new CreateTopicsHandler(metadata, authorizer, creator, background))
                 .kafka(
                         ApiKeys.DELETE_TOPICS,

@@ -9,6 +9,7 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.metadata.MetadataHandler;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,12 +30,15 @@ public final class ResponseLimits {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseLimits.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private final NodeRuntime runtime;
     private final ResponseBudget budget;
     private final HandlerTable handlers;
-    private final AtomicLong warnedNs = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NS);
+    private final AtomicLong warnedNs;
 
     /** @param handlers builds the error responses */
-    public ResponseLimits(ResponseBudget budget, HandlerTable handlers) {
+    public ResponseLimits(NodeRuntime runtime, ResponseBudget budget, HandlerTable handlers) {
+        this.runtime = runtime;
+        this.warnedNs = new AtomicLong(runtime.nowNs() - WARNING_INTERVAL_NS);
         this.budget = budget;
         this.handlers = handlers;
     }
@@ -109,7 +113,7 @@ public final class ResponseLimits {
         }
 
         private void warn(ApiException reason) {
-            long nowNs = System.nanoTime();
+            long nowNs = runtime.nowNs();
             long lastNs = warnedNs.get();
             if (nowNs - lastNs >= WARNING_INTERVAL_NS && warnedNs.compareAndSet(lastNs, nowNs)) {
                 LOG.warn(

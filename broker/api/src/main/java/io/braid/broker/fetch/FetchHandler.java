@@ -48,7 +48,7 @@ public final class FetchHandler implements ApiHandler {
     private static final int SCARCE_MEMORY_WAIT_MS = 500;
 
     private final FetchService service;
-    private final SessionRejections rejections = new SessionRejections();
+    private final SessionRejections rejections;
     private final TrafficListener traffic;
     private final Authorizer authorizer;
     private final Function<RequestContext, ReadQuota> quotas;
@@ -78,6 +78,7 @@ public final class FetchHandler implements ApiHandler {
                 limits,
                 new FetchBudget(limits.maxHeldBytes()),
                 new AtomicInteger());
+        this.rejections = new SessionRejections(metadata.runtime());
         this.traffic = traffic;
         this.authorizer = authorizer;
         this.quotas = quotas;
@@ -163,7 +164,7 @@ public final class FetchHandler implements ApiHandler {
         Client client = new Client(
                 connection.eventLoop(),
                 service.forConnection(),
-                new FetchSessions(service.limits(), rejections, connection.principal()));
+                new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()));
         connection.put(client);
         connection.onClose(() -> {
             if (client.round != null) {

@@ -9,6 +9,7 @@ import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class FetchRound {
     /** The time for which a fetch without a minimum size waits for its first archived records. */
     private static final int DOWNLOAD_WAIT_MS = 5_000;
 
+    private final NodeRuntime runtime;
     private final FetchService service;
     private final FetchSession session;
     private final EventExecutor eventLoop;
@@ -93,12 +95,13 @@ final class FetchRound {
             FetchParams params,
             ReadQuota quota,
             Responder responder) {
+        this.runtime = NodeRuntime.of(eventLoop);
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
         this.params = params;
         this.quota = quota;
-        this.deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(params.maxWaitMs());
+        this.deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(params.maxWaitMs());
         this.responder = responder;
         this.interested = params.keepsInterests();
     }
@@ -286,10 +289,10 @@ final class FetchRound {
         // A client that does not long-poll would take an empty response for the end of the data.
         boolean needsDownload = downloading && found.bytes() == 0 && params.minBytes() <= 0;
         if (needsDownload && downloads == null && !expired) {
-            deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
+            deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
         }
         boolean enough = found.bytes() >= params.minBytes() && !needsDownload;
-        if (mustRespond || enough || (session.hasBacklog() && !needsDownload) || System.nanoTime() - deadlineNs >= 0) {
+        if (mustRespond || enough || (session.hasBacklog() && !needsDownload) || runtime.nowNs() - deadlineNs >= 0) {
             if (needsDownload && !mustRespond) {
                 candidates.stream().filter(p -> p.download() != null).forEach(FetchPartition::onStoreFailed);
             }
@@ -374,7 +377,7 @@ final class FetchRound {
         state = State.AWAITING_DATA;
         if (timer == null) {
             service.waiting().incrementAndGet();
-            long leftNs = Math.max(0, deadlineNs - System.nanoTime());
+            long leftNs = Math.max(0, deadlineNs - runtime.nowNs());
             timer = eventLoop.schedule(this::expire, leftNs, TimeUnit.NANOSECONDS);
         }
         if (candidates.stream().anyMatch(p -> p.source().hasEntriesToFilter(p))) {
@@ -406,7 +409,7 @@ final class FetchRound {
     /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
         expired = true;
-        deadlineNs = System.nanoTime();
+        deadlineNs = runtime.nowNs();
         if (state == State.AWAITING_DATA) {
             session.stopWaiting();
             pass();

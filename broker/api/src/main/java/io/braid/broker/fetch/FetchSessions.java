@@ -1,9 +1,9 @@
 package io.braid.broker.fetch;
 
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -13,13 +13,15 @@ import org.agrona.collections.Long2LongHashMap;
  * a new session, as KIP-227 specifies.
  */
 final class FetchSessions {
+    private final NodeRuntime runtime;
     private final Map<Integer, FetchSession> sessions = new HashMap<>();
     private final FetchLimits limits;
     private final Principal user;
     private final SessionRejections rejections;
     private final Long2LongHashMap chargedBytes = new Long2LongHashMap(-1); // by session id
 
-    FetchSessions(FetchLimits limits, SessionRejections rejections, Principal user) {
+    FetchSessions(NodeRuntime runtime, FetchLimits limits, SessionRejections rejections, Principal user) {
+        this.runtime = runtime;
         this.rejections = rejections;
         this.limits = limits;
         this.user = user;
@@ -41,7 +43,7 @@ final class FetchSessions {
         }
         int id;
         do {
-            id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+            id = runtime.fastRandom().nextInt(1, Integer.MAX_VALUE);
         } while (sessions.containsKey(id));
         chargedBytes.put(id, 0);
         if (!tryReserve(id, partitions)) {

@@ -27,7 +27,13 @@ interface FetchSource {
         }
         return previous instanceof ViewSource view && view.reader().reads(topic, committed)
                 ? previous
-                : new ViewSource(new ViewReader(service.shards(), service::image, service.names(), topic, committed));
+                : new ViewSource(new ViewReader(
+                        service.metadata().runtime(),
+                        service.shards(),
+                        service::image,
+                        service.names(),
+                        topic,
+                        committed));
     }
 
     /** Returns whether the broker may redirect the client to a follower in its rack (KIP-392). */

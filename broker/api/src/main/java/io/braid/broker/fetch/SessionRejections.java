@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +18,14 @@ public final class SessionRejections {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRejections.class);
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
+    private final NodeRuntime runtime;
     private final Map<String, Long> bySetting = new ConcurrentHashMap<>();
-    private final AtomicLong nextWarningNs = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextWarningNs;
+
+    SessionRejections(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.nextWarningNs = new AtomicLong(runtime.nowNs());
+    }
 
     /** Reports a rejected or evicted session, unless the operator has turned sessions off. */
     public void report(SharedBudget budget, Principal user, int partitions) {
@@ -26,7 +33,7 @@ public final class SessionRejections {
             return;
         }
         bySetting.merge(budget.setting(), 1L, Long::sum);
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nowNs();
         long dueNs = nextWarningNs.get();
         if (nowNs - dueNs >= 0 && nextWarningNs.compareAndSet(dueNs, nowNs + WARNING_INTERVAL_NS)) {
             LOG.warn(

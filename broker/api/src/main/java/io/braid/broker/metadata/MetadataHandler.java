@@ -8,6 +8,7 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.topic.TopicAutoCreator;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -56,6 +56,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     /** The time that a response waits for auto-creation before it reports the topics as unknown. */
     private static final long CREATE_WAIT_MS = 5_000;
 
+    private final NodeRuntime runtime;
     private final ListenerViews views;
     private final Authorizer authorizer;
     private final TopicAutoCreator autoCreator;
@@ -68,11 +69,13 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
      * @param background serves requests that are too large for an event loop
      */
     public MetadataHandler(
+            NodeRuntime runtime,
             ListenerViews views,
             Authorizer authorizer,
             TopicAutoCreator autoCreator,
             BiPredicate<ClusterImage, String> autoCreate,
             Executor background) {
+        this.runtime = runtime;
         this.views = views;
         this.authorizer = authorizer;
         this.autoCreator = autoCreator;
@@ -111,9 +114,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(topicsByName(caller, version, request, names, Map.of(), memory));
         }
-        return autoCreator
-                .createFor(caller.principal(), missing)
-                .completeOnTimeout(Map.of(), CREATE_WAIT_MS, TimeUnit.MILLISECONDS)
+        return runtime.completeOnTimeout(autoCreator.createFor(caller.principal(), missing), Map.of(), CREATE_WAIT_MS)
                 .thenApply(failures -> topicsByName(caller, version, request, names, failures, memory));
     }
 

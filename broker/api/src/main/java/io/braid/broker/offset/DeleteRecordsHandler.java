@@ -6,6 +6,7 @@ import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,11 +29,14 @@ public final class DeleteRecordsHandler
         implements RespondingHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     private static final long HIGH_WATERMARK = -1;
 
+    private final NodeRuntime runtime;
     private final PartitionLookup lookup;
     private final BiFunction<ClusterImage, TopicImage, TopicSettings> settings;
 
     /** @param settings returns the effective settings of a topic */
-    public DeleteRecordsHandler(PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings) {
+    public DeleteRecordsHandler(
+            NodeRuntime runtime, PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings) {
+        this.runtime = runtime;
         this.lookup = lookup;
         this.settings = settings;
     }
@@ -57,7 +61,7 @@ public final class DeleteRecordsHandler
         List<CompletableFuture<Outcome>> outcomes =
                 requested.stream().map(this::delete).toList();
         CompletableFuture<Void> all = CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new));
-        return Deadline.within(request.timeoutMs(), all).handle((done, late) -> response(requested, outcomes));
+        return Deadline.within(runtime, request.timeoutMs(), all).handle((done, late) -> response(requested, outcomes));
     }
 
     private CompletableFuture<Outcome> delete(PartitionLookup.RequestedPartition<Long> partition) {

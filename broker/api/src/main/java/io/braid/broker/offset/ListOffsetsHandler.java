@@ -8,7 +8,6 @@ import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
-import io.braid.log.remote.RemoteScans;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
@@ -68,7 +67,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     }
 
     /** Looks up all partitions, and repeats the lookups that need archived records on a thread that may wait for them. */
-    private static void respond(
+    private void respond(
             RequestContext ctx,
             List<PartitionLookup.RequestedPartition<OffsetQuery>> requested,
             ListOffsetsRequestData request) {
@@ -84,7 +83,7 @@ public final class ListOffsetsHandler implements ApiHandler {
             ctx.reply(response(requested, found));
         });
         long waitMs = request.timeoutMs() > 0 ? Math.min(request.timeoutMs(), STORE_WAIT_MS) : STORE_WAIT_MS;
-        if (!found.contains(null) || !RemoteScans.tryRun(waitMs, repeat)) {
+        if (!found.contains(null) || !lookup.remoteScans().tryRun(waitMs, repeat)) {
             ctx.reply(response(requested, found));
         }
     }

@@ -11,6 +11,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.view.ViewReader;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.remote.RemoteScans;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -38,6 +39,10 @@ public final class PartitionLookup {
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.readers = readers;
+    }
+
+    RemoteScans remoteScans() {
+        return shards.remoteScans();
     }
 
     Shards shards() {

@@ -55,8 +55,10 @@ public final class WriteTxnMarkersHandler
             all.add(end(marker, one).thenAccept(error -> result.setErrorCode(error.code())));
             return result;
         });
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .orTimeout(TIMEOUT_S, TimeUnit.SECONDS)
+        return metadata.runtime()
+                .orTimeout(
+                        CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)),
+                        TimeUnit.SECONDS.toMillis(TIMEOUT_S))
                 .thenApply(done -> response);
     }
 

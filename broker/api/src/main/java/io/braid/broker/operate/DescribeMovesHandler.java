@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
@@ -114,9 +113,14 @@ public final class DescribeMovesHandler implements RespondingHandler<DescribeMov
         if (!state.hasBegun()) {
             return CompletableFuture.completedFuture(move);
         }
-        return offsets(topic, relocation.home())
-                .thenCombine(offsets(topic, state.target()), (source, target) -> withProgress(move, source, target))
-                .completeOnTimeout(move, QUERY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return metadata.runtime()
+                .completeOnTimeout(
+                        offsets(topic, relocation.home())
+                                .thenCombine(
+                                        offsets(topic, state.target()),
+                                        (source, target) -> withProgress(move, source, target)),
+                        move,
+                        QUERY_TIMEOUT_MS);
     }
 
     private CompletableFuture<MoveResponse> offsets(TopicImage topic, Location copy) {

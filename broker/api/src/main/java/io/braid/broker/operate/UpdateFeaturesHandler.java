@@ -57,7 +57,7 @@ public final class UpdateFeaturesHandler
             done = done.thenCompose(
                     before -> before.ok() ? metadata.submit(next) : CompletableFuture.completedFuture(before));
         }
-        return Deadline.within(request.timeoutMs(), done)
+        return Deadline.within(metadata.runtime(), request.timeoutMs(), done)
                 .thenApply(result -> response(version, request, errorOf(result), result.message()));
     }
 

@@ -10,7 +10,6 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -29,7 +28,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -78,14 +76,12 @@ public final class ProduceHandler implements ApiHandler {
     private final TopicRules rules;
     private final Authorizer authorizer;
     private final Executor checkers;
-    private final LongSupplier clockMs;
     private final TrafficListener traffic;
     private final ResponseBudget responses;
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
      * @param checkers a bounded pool for validation that must decompress batches
-     * @param clockMs wall-clock milliseconds
      */
     public ProduceHandler(
             int brokerId,
@@ -94,7 +90,6 @@ public final class ProduceHandler implements ApiHandler {
             TopicRules rules,
             Authorizer authorizer,
             Executor checkers,
-            LongSupplier clockMs,
             TrafficListener traffic,
             ResponseBudget responses) {
         this.responses = responses;
@@ -105,14 +100,13 @@ public final class ProduceHandler implements ApiHandler {
         this.rules = rules;
         this.authorizer = authorizer;
         this.checkers = checkers;
-        this.clockMs = clockMs;
         this.traffic = traffic;
     }
 
     /** Returns a handler for the broker's own writes, to which ACLs do not apply. */
     public ProduceHandler withoutAuthorization() {
         return new ProduceHandler(
-                brokerId, shards, metadata, rules, Authorizer.ALLOW_ALL, checkers, clockMs, traffic, responses);
+                brokerId, shards, metadata, rules, Authorizer.ALLOW_ALL, checkers, traffic, responses);
     }
 
     /** Returns the number of requests that wait for a shard. Callable from any thread. */
@@ -184,7 +178,7 @@ public final class ProduceHandler implements ApiHandler {
         if (ctx.sizeBytes() > MAX_QUICK_REQUEST_BYTES) {
             return false;
         }
-        long nowMs = clockMs.getAsLong();
+        long nowMs = shards.runtime().wallMs();
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
                 if (!p.decompressQuickly(nowMs)) {
@@ -268,7 +262,7 @@ public final class ProduceHandler implements ApiHandler {
     }
 
     private void check(RequestContext ctx, List<TopicProduce> topics, boolean allAcks) {
-        long nowMs = clockMs.getAsLong();
+        long nowMs = shards.runtime().wallMs();
         boolean zstd = ctx.apiVersion() >= FIRST_VERSION_WITH_ZSTD;
         boolean announced = ctx.apiVersion() < FIRST_VERSION_WITHOUT_ANNOUNCEMENT;
         String transactionalId = ((ProduceRequestData) ctx.body()).transactionalId();
@@ -312,7 +306,7 @@ public final class ProduceHandler implements ApiHandler {
         }
         waiting.incrementAndGet();
         Completion completion = new Completion(ctx, topics, byShard.size());
-        long deadlineMs = SteadyClock.SYSTEM.nowMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
+        long deadlineMs = shards.runtime().steadyMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
             MetadataFence fence = MetadataFence.of(validated, each.getKey(), image);
@@ -374,7 +368,7 @@ public final class ProduceHandler implements ApiHandler {
             List<PartitionProduce> partitions = topics.get(t).partitions();
             for (int i = 0; i < partitions.size(); i++) {
                 if (partitions.get(i).missedSwitch(image.get(), brokerId)) {
-                    long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ctx.receivedNs());
+                    long ageMs = TimeUnit.NANOSECONDS.toMillis(shards.runtime().nowNs() - ctx.receivedNs());
                     return ageMs < Math.min(MAX_REROUTE_MS, ((ProduceRequestData) ctx.body()).timeoutMs())
                             && !ctx.connection().eventLoop().isShuttingDown();
                 }

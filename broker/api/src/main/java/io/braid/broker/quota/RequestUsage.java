@@ -5,7 +5,6 @@ import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -166,7 +165,7 @@ final class RequestUsage {
         Account account = accounts.of(QuotaKey.CONSUMER_BYTE_RATE, request);
         long waitMs = Math.min(account.debtMs(), MAX_FIXED_WAIT_MS);
         if (bytes == 0) {
-            waitMs -= ThreadLocalRandom.current().nextLong(waitMs / 2 + 1);
+            waitMs -= request.runtime().fastRandom().nextLong(waitMs / 2 + 1);
         }
         return account.report((double) bytes, waitMs);
     }

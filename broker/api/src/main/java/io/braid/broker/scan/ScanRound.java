@@ -5,6 +5,7 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.Shards;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.netty.util.concurrent.EventExecutor;
@@ -46,6 +47,7 @@ final class ScanRound {
     /** The event loop itself takes the snapshots of up to this many shards. */
     private static final int FEW_SHARDS = 128;
 
+    private final NodeRuntime runtime;
     private final ScanService service;
     private final ScanConnection connection;
     private final RequestContext context;
@@ -71,6 +73,7 @@ final class ScanRound {
     private Future<?> timer;
 
     ScanRound(ScanService service, ScanConnection connection, RequestContext context, ScanMemory memory) {
+        this.runtime = context.runtime();
         this.service = service;
         this.connection = connection;
         this.context = context;
@@ -90,7 +93,7 @@ final class ScanRound {
         int limitMs = context.isMemoryScarce()
                 ? SCARCE_MEMORY_WAIT_MS
                 : service.limits().maxWaitMs();
-        deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), limitMs));
+        deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), limitMs));
         for (ScanFetchRequest.Selection selection : request.selections()) {
             selections.add(new SelectionScan(selection));
             keys = keys.with(selection);
@@ -100,7 +103,7 @@ final class ScanRound {
 
     /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
-        deadlineNs = System.nanoTime();
+        deadlineNs = runtime.nowNs();
         resume();
     }
 
@@ -119,7 +122,7 @@ final class ScanRound {
         }
         connection.signal().reset();
         checkMetadata();
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nowNs();
         Map<ShardWatch, List<ShardCursor>> changed = changedShards(nowNs);
         AtomicInteger pending = new AtomicInteger(changed.size() + 1);
         Runnable onDone = () -> {
@@ -230,7 +233,7 @@ final class ScanRound {
             downloading |= scan.download().isPresent();
         }
         int missingBytes = Math.max(downloading ? 1 : 0, Math.min(request.minBytes(), maxBytes)) - bytes;
-        if (missingBytes <= 0 || System.nanoTime() - deadlineNs >= 0 || endsWait()) {
+        if (missingBytes <= 0 || runtime.nowNs() - deadlineNs >= 0 || endsWait()) {
             memory.hold(bytes + nameBytes);
             quota.charge(bytes);
             respond(response());
@@ -257,7 +260,7 @@ final class ScanRound {
         scans.clear();
         memory.hold(0);
         if (timer == null) {
-            timer = eventLoop.schedule(this::expire, deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+            timer = eventLoop.schedule(this::expire, deadlineNs - runtime.nowNs(), TimeUnit.NANOSECONDS);
         }
         Runnable listen = () -> {
             if (state == State.WAITING) {

@@ -5,6 +5,7 @@ import io.braid.broker.config.TelemetryKeys;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.Scheduler;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,10 +19,15 @@ public final class ClientTelemetry {
     private final PushTelemetryHandler push;
 
     /** @param decoder a single thread that may block */
-    public ClientTelemetry(ConfigValues config, Supplier<ClusterImage> image, PushedMetrics pushed, Executor decoder) {
+    public ClientTelemetry(
+            NodeRuntime runtime,
+            ConfigValues config,
+            Supplier<ClusterImage> image,
+            PushedMetrics pushed,
+            Executor decoder) {
         Subscriptions subscriptions = new Subscriptions(image);
         this.pushed = pushed;
-        this.get = new GetTelemetrySubscriptionsHandler(subscriptions, config.get(TelemetryKeys.MAX_BYTES));
+        this.get = new GetTelemetrySubscriptionsHandler(runtime, subscriptions, config.get(TelemetryKeys.MAX_BYTES));
         this.push = new PushTelemetryHandler(config, subscriptions, pushed, decoder);
     }
 

@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -19,10 +20,12 @@ final class GetTelemetrySubscriptionsHandler
     static final List<Byte> CODECS = List.of(
             CompressionType.ZSTD.id, CompressionType.LZ4.id, CompressionType.GZIP.id, CompressionType.SNAPPY.id);
 
+    private final NodeRuntime runtime;
     private final Subscriptions subscriptions;
     private final int maxBytes;
 
-    GetTelemetrySubscriptionsHandler(Subscriptions subscriptions, int maxBytes) {
+    GetTelemetrySubscriptionsHandler(NodeRuntime runtime, Subscriptions subscriptions, int maxBytes) {
+        this.runtime = runtime;
         this.subscriptions = subscriptions;
         this.maxBytes = maxBytes;
     }
@@ -41,7 +44,7 @@ final class GetTelemetrySubscriptionsHandler
 
     private CompletableFuture<GetTelemetrySubscriptionsResponseData> subscribe(
             Caller caller, ClientSoftware software, GetTelemetrySubscriptionsRequestData request) {
-        Uuid id = request.clientInstanceId().equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : request.clientInstanceId();
+        Uuid id = request.clientInstanceId().equals(Uuid.ZERO_UUID) ? runtime.randomUuid() : request.clientInstanceId();
         RequestedMetrics requested = subscriptions.of(new ClientInstance(id, caller, software));
         return CompletableFuture.completedFuture(new GetTelemetrySubscriptionsResponseData()
                 .setClientInstanceId(id)

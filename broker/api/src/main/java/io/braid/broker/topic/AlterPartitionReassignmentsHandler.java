@@ -74,7 +74,8 @@ public final class AlterPartitionReassignmentsHandler
                 results.partitions().add(memory.charge(result, version));
             }
         });
-        return Deadline.within(request.timeoutMs(), submit(pending)).thenApply(done -> response);
+        return Deadline.within(metadata.runtime(), request.timeoutMs(), submit(pending))
+                .thenApply(done -> response);
     }
 
     private static MoveStep step(TopicImage topic, ReassignablePartition target) {

@@ -79,6 +79,7 @@ public final class CreatePartitionsHandler
         }
         PoolPolicy pools = image.metadataVersion() >= MetadataVersion.PARTITION_MOVES ? policy : PoolPolicy.DEFAULT;
         return Deadline.within(
+                        metadata.runtime(),
                         request.timeoutMs(),
                         metadata.submitFor(
                                 caller.principal(), new Command.CreatePartitions(valid, pools, request.validateOnly())))

@@ -82,7 +82,10 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                     .or(() -> misplaced(image, topic, planned));
             rejection.ifPresentOrElse(error -> rejected.put(topic.name(), error), () -> valid.add(planned));
         }
-        return Deadline.within(request.timeoutMs(), creator.create(caller.principal(), valid, request.validateOnly()))
+        return Deadline.within(
+                        metadata.runtime(),
+                        request.timeoutMs(),
+                        creator.create(caller.principal(), valid, request.validateOnly()))
                 .thenApplyAsync(items -> response(caller, version, image, rejected, valid, items, memory), background);
     }
 

@@ -88,7 +88,8 @@ public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopics
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(response);
         }
-        return Deadline.within(request.timeoutMs(), metadata.submit(new Command.DeleteTopics(wanted)))
+        return Deadline.within(
+                        metadata.runtime(), request.timeoutMs(), metadata.submit(new Command.DeleteTopics(wanted)))
                 .thenApplyAsync(result -> finished(response, image, wanted, result), background);
     }
 

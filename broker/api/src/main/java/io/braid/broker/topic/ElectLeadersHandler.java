@@ -77,7 +77,9 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
     private CompletableFuture<Map<Integer, ApiError>> elect(
             ElectLeadersRequestData request, Command.Election election, Set<Integer> shards) {
         return Deadline.within(
-                        request.timeoutMs(), metadata.submit(new Command.ElectLeaders(election, List.copyOf(shards))))
+                        metadata.runtime(),
+                        request.timeoutMs(),
+                        metadata.submit(new Command.ElectLeaders(election, List.copyOf(shards))))
                 .thenApply(result -> outcomes(result, shards));
     }
 

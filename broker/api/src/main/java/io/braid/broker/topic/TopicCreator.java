@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 
@@ -92,7 +91,7 @@ public final class TopicCreator {
         boolean compacted = configs.check(overrides, all, dynamic).isEmpty()
                 && configs.effective(TopicKeys.CLEANUP, all, dynamic).contains("compact");
         return new NewTopic(
-                Uuid.randomUuid(),
+                metadata.runtime().randomUuid(),
                 name,
                 partitions,
                 replicationFactor,

@@ -22,6 +22,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,6 +63,11 @@ public class Fixture implements MetadataSource {
     @Override
     public ClusterImage image() {
         return controller.image();
+    }
+
+    @Override
+    public NodeRuntime runtime() {
+        return NodeRuntime.SYSTEM;
     }
 
     @Override
@@ -155,7 +161,11 @@ public class Fixture implements MetadataSource {
     private static RequestContext context(
             short api, short version, ApiMessage request, ReplySink sink, String listener) {
         ConnectionState connection = new ConnectionState(
-                7, listener, new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000), Principal.ANONYMOUS);
+                NodeRuntime.SYSTEM,
+                7,
+                listener,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 40_000),
+                Principal.ANONYMOUS);
         return new RequestContext(connection, api, version, "test", request, sink);
     }
 

@@ -7,6 +7,7 @@ import io.braid.broker.handler.ProducerIds;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -164,6 +165,11 @@ class InitProducerIdHandlerTest {
         @Override
         public ClusterImage image() {
             return cluster.image();
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -22,7 +23,9 @@ import org.junit.jupiter.api.Test;
 class ListingQueueTest {
     private final List<RequestContext> started = new ArrayList<>();
     private final RequestHandler queue = new ResponseLimits(
-                    ResponseBudget.UNLIMITED, HandlerTable.builder().build(HandlerTable.Guard.NONE))
+                    NodeRuntime.SYSTEM,
+                    ResponseBudget.UNLIMITED,
+                    HandlerTable.builder().build(HandlerTable.Guard.NONE))
             .before(ListingQueue.before(started::add));
 
     @Test
@@ -42,7 +45,11 @@ class ListingQueueTest {
 
     private static RequestContext listGroups() {
         ConnectionState connection = new ConnectionState(
-                1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
+                NodeRuntime.SYSTEM,
+                1,
+                "PLAINTEXT",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                Principal.ANONYMOUS);
         return new RequestContext(
                 connection, ApiKeys.LIST_GROUPS.id, (short) 0, "test", new ListGroupsRequestData(), new ReplySink() {
                     @Override

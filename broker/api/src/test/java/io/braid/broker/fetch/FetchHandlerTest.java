@@ -14,6 +14,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,11 @@ class FetchHandlerTest {
     private static final short NAMES = 12;
 
     private final ConnectionState connection = new ConnectionState(
-            1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
+            NodeRuntime.SYSTEM,
+            1,
+            "PLAINTEXT",
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+            Principal.ANONYMOUS);
     /** No topic exists, so the handler never accesses a shard. */
     private final FetchHandler handler = new FetchHandler(
             1,
@@ -129,6 +134,11 @@ class FetchHandlerTest {
         @Override
         public ClusterImage image() {
             return ClusterImage.EMPTY;
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

@@ -31,6 +31,7 @@ import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.lang.management.ManagementFactory;
@@ -337,6 +338,11 @@ class PackedSessionTest {
         @Override
         public ClusterImage image() {
             return image;
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.braid.controller.Command;
 import io.braid.image.ResourceName;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -343,8 +344,8 @@ class MetadataHandlerTest {
         cluster.create("small", 3);
         List<Runnable> background = new ArrayList<>();
         ListenerViews views = new ListenerViews(Fixture.NODE, cluster, ShardReadiness.ALWAYS, GatewayView.NONE);
-        MetadataHandler handler =
-                new MetadataHandler(views, cluster.authorizer, null, (image, name) -> false, background::add);
+        MetadataHandler handler = new MetadataHandler(
+                NodeRuntime.SYSTEM, views, cluster.authorizer, null, (image, name) -> false, background::add);
         Fixture.Replies replies = new Fixture.Replies();
 
         handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, named("small"), replies));

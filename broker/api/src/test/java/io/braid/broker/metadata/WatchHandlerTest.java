@@ -11,6 +11,7 @@ import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
@@ -44,6 +45,11 @@ class WatchHandlerTest {
                 @Override
                 public void onImage(ImageListener targets) {
                     listener = targets;
+                }
+
+                @Override
+                public NodeRuntime runtime() {
+                    return NodeRuntime.SYSTEM;
                 }
 
                 @Override

@@ -12,6 +12,7 @@ import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,11 @@ class UpdateFeaturesHandlerTest {
         @Override
         public ClusterImage image() {
             return controller.image();
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

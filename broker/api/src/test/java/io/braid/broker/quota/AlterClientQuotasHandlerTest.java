@@ -8,6 +8,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,11 @@ class AlterClientQuotasHandlerTest {
         @Override
         public ClusterImage image() {
             return ClusterImage.EMPTY;
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

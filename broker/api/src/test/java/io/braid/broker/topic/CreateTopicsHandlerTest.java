@@ -7,6 +7,7 @@ import io.braid.broker.config.ConfigSource;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -217,6 +218,11 @@ class CreateTopicsHandlerTest {
             @Override
             public io.braid.image.ClusterImage image() {
                 return cluster.image();
+            }
+
+            @Override
+            public NodeRuntime runtime() {
+                return NodeRuntime.SYSTEM;
             }
 
             @Override

@@ -11,6 +11,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,11 @@ class TopicAutoCreatorTest {
             @Override
             public ClusterImage image() {
                 return cluster.image();
+            }
+
+            @Override
+            public NodeRuntime runtime() {
+                return NodeRuntime.SYSTEM;
             }
 
             @Override

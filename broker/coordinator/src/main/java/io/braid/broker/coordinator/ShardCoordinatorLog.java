@@ -4,7 +4,6 @@ import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.TopicImage;
 import io.braid.log.entry.EntryRun;
@@ -83,7 +82,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
                 topic.id(), partition, batch, minInSyncReplicas.applyAsInt(current.get()), NO_APPEND_TIME);
         shards.appendInternal(
                 topic.shardOf(partition),
-                new AppendTask(List.of(append), true, SteadyClock.SYSTEM.nowMs() + COMMIT_TIMEOUT_MS, () -> {
+                new AppendTask(List.of(append), true, shards.runtime().steadyMs() + COMMIT_TIMEOUT_MS, () -> {
                     boolean appended = append.error() == Errors.NONE;
                     done.done(
                             append.error(),

@@ -1,6 +1,6 @@
 package io.braid.broker.coordinator;
 
-import io.braid.broker.shard.SteadyClock;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -9,23 +9,19 @@ import java.util.function.LongConsumer;
 
 /** A timer with a dedicated thread. Thread-safe. */
 public final class ThreadTimer implements CoordinatorTimer {
+    private final NodeRuntime runtime;
     private final ScheduledThreadPoolExecutor thread;
 
-    public ThreadTimer(String threadName) {
-        thread = new ScheduledThreadPoolExecutor(1, runnable -> {
-            Thread created = new Thread(runnable, threadName);
-            created.setDaemon(true);
-            return created;
-        });
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    public ThreadTimer(NodeRuntime runtime, String threadName) {
+        this.runtime = runtime;
+        this.thread = runtime.scheduler(threadName);
     }
 
     @Override
     public void every(long ms, LongConsumer task) {
         try {
-            var unused = thread.scheduleWithFixedDelay(
-                    () -> task.accept(SteadyClock.SYSTEM.nowMs()), ms, ms, TimeUnit.MILLISECONDS);
+            var unused =
+                    thread.scheduleWithFixedDelay(() -> task.accept(runtime.steadyMs()), ms, ms, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // The timer is closed.
         }

@@ -19,6 +19,7 @@ import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.ResumePointsRequest;
 import io.braid.protocol.scan.ResumePointsResponse;
 import java.util.Collection;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -71,29 +71,29 @@ public final class GroupCoordinator {
 
     private static final int MIN_GROUPS_PER_PARTITION = 100;
 
+    private final NodeRuntime runtime;
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final CoordinatorTopic offsetsTopic;
     private final ConsumerProtocol consumerProtocol;
     private final GroupConfig config;
     private final GroupEvents events;
     private final TransactionJoins joins;
-    private final LongSupplier clockMs;
 
     GroupCoordinator(
+            NodeRuntime runtime,
             CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions,
             CoordinatorTopic offsetsTopic,
             ConsumerProtocol consumerProtocol,
             GroupConfig config,
             GroupEvents events,
-            TransactionJoins joins,
-            LongSupplier clockMs) {
+            TransactionJoins joins) {
+        this.runtime = runtime;
         this.partitions = partitions;
         this.offsetsTopic = offsetsTopic;
         this.consumerProtocol = consumerProtocol;
         this.config = config;
         this.events = events;
         this.joins = joins;
-        this.clockMs = clockMs;
     }
 
     // ---- coordinator lookup
@@ -145,7 +145,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetCommitResponseData> commit(
             OffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nowNs();
         CompletableFuture<OffsetCommitResponseData> answer =
                 submit(reply -> new CommitOffsets(request, from, config, mayRead, reply));
         return answer.whenComplete((response, thrown) -> {
@@ -154,7 +154,7 @@ public final class GroupCoordinator {
                 for (var topic : response.topics()) {
                     offsets += topic.partitions().size();
                 }
-                events.committed(offsets, System.nanoTime() - startNs);
+                events.committed(offsets, runtime.nowNs() - startNs);
             }
         });
     }
@@ -196,7 +196,7 @@ public final class GroupCoordinator {
         if (topic.isEmpty()) {
             return CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
         }
-        long nowMs = clockMs.getAsLong();
+        long nowMs = runtime.steadyMs();
         Participant participant = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
         boolean announced = from.version() < IMPLICIT_ADD_VERSION;
         return joins.join(new Join(

@@ -20,6 +20,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -30,8 +31,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -46,7 +45,6 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
      * @param logs returns the log of the offsets topic
      * @param joins adds offsets partitions to transactions
      * @param timer closed with the service
-     * @param clockMs the clock that the shard threads use
      * @param workers compute assignments, and read and write stored offsets
      */
     public record Node(
@@ -57,7 +55,6 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             Function<TopicImage, CoordinatorLog> logs,
             TransactionJoins joins,
             CoordinatorTimer timer,
-            LongSupplier clockMs,
             Workers workers,
             CoordinatorMemory memory,
             OffsetStorage storage,
@@ -65,6 +62,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
 
     private static final String TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
 
+    private final NodeRuntime runtime;
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final GroupCoordinator coordinator;
     private final GroupStatsCollector stats;
@@ -79,6 +77,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     private Set<Integer> hosted;
 
     public GroupService(Node node, ConsumerProtocol consumerProtocol) {
+        runtime = node.metadata().runtime();
         this.node = node;
         GroupConfig config = config(node.values());
         RecordCodec codec = new RecordCodec(consumerProtocol, node.metadata()::image);
@@ -96,7 +95,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         account -> new GroupCore(
                                 consumerProtocol,
                                 config,
-                                Uuid::randomUuid,
+                                runtime::randomUuid,
                                 account,
                                 new OffsetStore(
                                         node.storage(), node.storage().files().of(topic, partition)),
@@ -114,11 +113,11 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                         node.pools()));
         coordinator = new GroupCoordinator(
-                partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins(), node.clockMs());
+                runtime, partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins());
         Executor readers = node.workers().reading();
         sweeper = new LagSweeper(
                 new LagSweep.Sources(coordinator::readRange, highWatermarks(), metadata::image, readers),
-                us -> CompletableFuture.delayedExecutor(us, TimeUnit.MICROSECONDS, Runnable::run));
+                us -> runtime.delayed(us, TimeUnit.MICROSECONDS));
         stats = new GroupStatsCollector(partitions, sweeper, readers);
     }
 
@@ -198,7 +197,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     /** Counts groups and measures their lag. Fails while a partition is loading. Thread-safe and non-blocking. */
     public CompletableFuture<GroupStats> stats() {
         return stats.collect(leaders).thenApply(taken -> {
-            lags.add(taken, System.currentTimeMillis());
+            lags.add(taken, runtime.wallMs());
             return taken;
         });
     }

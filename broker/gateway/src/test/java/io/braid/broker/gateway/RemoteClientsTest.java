@@ -19,6 +19,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -58,6 +59,11 @@ class RemoteClientsTest {
         }
 
         @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
+        }
+
+        @Override
         public CompletableFuture<CommandResult> submit(Command command) {
             throw new UnsupportedOperationException();
         }
@@ -79,7 +85,7 @@ class RemoteClientsTest {
     }
 
     private static ConnectionState connection(long id) {
-        return new ConnectionState(id, "inter.broker", ADDRESS, Principal.ANONYMOUS);
+        return new ConnectionState(NodeRuntime.SYSTEM, id, "inter.broker", ADDRESS, Principal.ANONYMOUS);
     }
 
     private void receive(ConnectionState connection, VendorMessage message) {

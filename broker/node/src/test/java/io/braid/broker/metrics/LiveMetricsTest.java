@@ -27,6 +27,7 @@ import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BalancerActivity;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
@@ -96,6 +97,7 @@ class LiveMetricsTest {
             Map.entry(
                     ConnectionState.class,
                     new ConnectionState(
+                            NodeRuntime.SYSTEM,
                             1,
                             "PLAINTEXT",
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),

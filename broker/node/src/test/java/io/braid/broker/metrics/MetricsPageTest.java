@@ -14,6 +14,7 @@ import io.braid.log.store.StoreOperation;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.Meter;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -36,7 +37,11 @@ import org.junit.jupiter.api.Test;
 class MetricsPageTest {
 
     private static final ConnectionState CONNECTION = new ConnectionState(
-            1, "PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Principal.ANONYMOUS);
+            NodeRuntime.SYSTEM,
+            1,
+            "PLAINTEXT",
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+            Principal.ANONYMOUS);
 
     private static void useEverything(NodeMetrics metrics) {
         metrics.queues().onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE))));

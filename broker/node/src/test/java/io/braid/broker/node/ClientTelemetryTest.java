@@ -16,6 +16,7 @@ import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.telemetry.Series;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -291,6 +292,7 @@ class ClientTelemetryTest {
         ConfigValues config = NodeKeys.TABLE.parse(Map.of());
         List<Runnable> queued = new ArrayList<>();
         PushTelemetryHandler handler = new ClientTelemetry(
+                        NodeRuntime.SYSTEM,
                         config,
                         () -> ClusterImage.EMPTY,
                         new PushedMetrics(config, 1 << 20, false, () -> 0),

@@ -3,6 +3,7 @@ package io.braid.broker.node;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
 import io.braid.protocol.network.ReservedPort;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -124,7 +125,7 @@ final class ComposeFile {
 
     static boolean isFree(int port) {
         try {
-            ReservedPort.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+            ReservedPort.of(NodeRuntime.SYSTEM, new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                     .close();
             return true;
         } catch (IOException e) {

@@ -3,7 +3,6 @@ package io.braid.broker.queue;
 import io.braid.broker.queue.read.QueueLog;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.view.TopicNames;
@@ -12,7 +11,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.NotCachedException;
-import io.braid.log.remote.RemoteScans;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -47,12 +45,12 @@ final class QueueReads {
     /** The time for which a read waits for archived records. */
     private static final long STORE_WAIT_MS = 5_000;
 
-    private final ShardAccess shards;
+    private final Shards shards;
     private final Supplier<ClusterImage> image;
     private final Executor readers;
     private final TopicNames names;
 
-    QueueReads(ShardAccess shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
+    QueueReads(Shards shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
         this.shards = shards;
         this.image = image;
         this.names = names;
@@ -93,7 +91,7 @@ final class QueueReads {
                 request.watch().arm();
             }
             if (topic.isView()) {
-                ViewReader reader = new ViewReader(shards, image, names, topic, request.committed());
+                ViewReader reader = new ViewReader(shards.runtime(), shards, image, names, topic, request.committed());
                 onSnapshot(snapshots.sharedLog(topic.id(), -1, request.fromOffset(), reader::at, request.watch()));
             } else {
                 snapshots.take(
@@ -138,7 +136,7 @@ final class QueueReads {
                     result.complete(read.run(log, mayBlock));
                 }
             } catch (NotCachedException e) {
-                if (!RemoteScans.tryRun(STORE_WAIT_MS, () -> run(true))) {
+                if (!shards.remoteScans().tryRun(STORE_WAIT_MS, () -> run(true))) {
                     failForNow(e);
                 }
             } catch (SegmentDeletedException | ClosedChannelException | StoreException e) {

@@ -26,7 +26,7 @@ import io.braid.broker.queue.read.StatusReader;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
-import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.shard.Shards;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.DeadLetterTopics;
 import io.braid.broker.share.LedQueues;
@@ -57,7 +57,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -83,17 +82,20 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             int nodeId,
             Supplier<ClusterImage> image,
             BiFunction<TopicImage, Integer, CoordinatorLog> logs,
-            ShardAccess shards,
+            Shards shards,
             TopicNames topicNames,
             Executor readers,
             CoordinatorTimer timer,
-            LongSupplier clockMs,
             CoordinatorMemory memory,
             BiFunction<ClusterImage, String, QueueSettings> settings,
             Function<TopicImage, Retention> retention,
             DeadLetterTopics deadLetterTopics,
             QueueEvents events,
             CoordinatorEvents loads) {
+        long nowMs() {
+            return shards.runtime().steadyMs();
+        }
+
         Retention retentionOf(Uuid topicId) {
             return image.get().topic(topicId).map(retention).orElse(Retention.UNLIMITED);
         }

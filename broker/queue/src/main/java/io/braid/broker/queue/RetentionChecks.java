@@ -48,7 +48,7 @@ final class RetentionChecks {
 
     /** Starts a round over some shards if one is due. Called by one thread. */
     void poll(Supplier<List<Integer>> shardIds) {
-        long startMs = node.clockMs().getAsLong();
+        long startMs = node.nowMs();
         if (startMs < nextRoundMs) {
             return;
         }
@@ -60,7 +60,7 @@ final class RetentionChecks {
                     .exceptionally(RetentionChecks::skip);
         }
         var unused = done.thenRun(() -> {
-            long nowMs = node.clockMs().getAsLong();
+            long nowMs = node.nowMs();
             nextRoundMs = nowMs + Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (nowMs - startMs));
         });
     }
@@ -89,8 +89,7 @@ final class RetentionChecks {
         for (RetentionCheck check : checks) {
             done = done.thenCompose(any -> reads.read(
                             QueueReads.Request.of(check.id(), check.lowestOffset(), false),
-                            (log, mayBlock) -> new RetentionReader(log, check, node::retentionOf)
-                                    .run(node.clockMs().getAsLong())))
+                            (log, mayBlock) -> new RetentionReader(log, check, node::retentionOf).run(node.nowMs())))
                     .thenAccept(result -> updates.add(core -> core.onChecked(check, result, redrive)));
             done = redrive ? done : done.exceptionally(RetentionChecks::skip);
         }

@@ -114,7 +114,7 @@ final class ShardQueueIo implements QueueIo {
                         QueueReads.Request.of(id, batch.letters().get(0).range().firstOffset(), false),
                         (log, mayBlock) -> new DeadLetterRecords(
                                         log, batch, topic.get().name())
-                                .build(id.group(), node.clockMs().getAsLong(), compressed))
+                                .build(id.group(), node.nowMs(), compressed))
                 .thenCompose(records -> records.isEmpty()
                         ? CompletableFuture.completedFuture(Errors.MESSAGE_TOO_LARGE)
                         : node.deadLetterTopics()

@@ -9,7 +9,6 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.remote.NotCachedException;
-import io.braid.log.remote.RemoteScans;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.scan.RangeSet;
@@ -71,7 +70,7 @@ final class TopicSurveys {
         }));
     }
 
-    private static void read(
+    private void read(
             TopicImage topic, RangeSnapshot partitions, long timestampMs, CompletableFuture<TopicIo.Survey> result) {
         try {
             TopicIo.Survey survey = new TopicIo.Survey();
@@ -81,7 +80,9 @@ final class TopicSurveys {
                     snapshot.highWatermark()));
             result.complete(survey);
         } catch (NotCachedException e) {
-            if (!RemoteScans.tryRun(STORE_WAIT_MS, () -> read(topic, partitions, timestampMs, result))) {
+            if (!node.shards()
+                    .remoteScans()
+                    .tryRun(STORE_WAIT_MS, () -> read(topic, partitions, timestampMs, result))) {
                 failForNow(result);
             }
         } catch (SegmentDeletedException | ClosedChannelException | StoreException e) {

@@ -1,7 +1,7 @@
 package io.braid.broker.handler;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Applies the timeouts that clients set on their requests. */
@@ -13,7 +13,7 @@ public final class Deadline {
      * Returns a future with the same result that fails with {@link TimeoutException} after {@code timeoutMs}. A
      * non-positive timeout is ignored, and the quorum's own timeout applies.
      */
-    public static <T> CompletableFuture<T> within(int timeoutMs, CompletableFuture<T> result) {
-        return timeoutMs > 0 && !result.isDone() ? result.copy().orTimeout(timeoutMs, TimeUnit.MILLISECONDS) : result;
+    public static <T> CompletableFuture<T> within(NodeRuntime runtime, int timeoutMs, CompletableFuture<T> result) {
+        return timeoutMs > 0 && !result.isDone() ? runtime.orTimeout(result.copy(), timeoutMs) : result;
     }
 }

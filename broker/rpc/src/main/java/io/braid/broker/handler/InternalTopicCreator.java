@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ public final class InternalTopicCreator {
             return inFlight;
         }
         NewTopic topic = new NewTopic(
-                Uuid.randomUuid(),
+                metadata.runtime().randomUuid(),
                 name,
                 partitions,
                 replicationFactor,

@@ -5,6 +5,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataBudget;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ImageListener;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -15,6 +16,9 @@ public interface MetadataSource {
 
     /** Returns the latest image that this broker has applied. Never blocks. */
     ClusterImage image();
+
+    /** Returns the runtime of the node that follows this metadata. */
+    NodeRuntime runtime();
 
     /**
      * Waits up to {@code maxMs} for an image that meets a condition, for requests that have newer metadata than this

@@ -30,7 +30,6 @@ public final class SubscriptionWriter {
     private static final int MAX_BYTES_PER_USER = 1 << 20;
     private static final int ENTRY_BYTES = 200;
     private static final int MAX_ATTEMPTS = 300;
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     /** One user's unsent changes, by resource and topic. */
     private static final class Backlog {
@@ -65,11 +64,13 @@ public final class SubscriptionWriter {
     }
 
     private final MetadataSource metadata;
+    private final Executor afterPause;
     /** Has an entry while the user has a command in flight. Guarded by this. */
     private final Map<Principal, Backlog> backlogs = new HashMap<>();
 
     public SubscriptionWriter(MetadataSource metadata) {
         this.metadata = metadata;
+        this.afterPause = metadata.runtime().delayed(1, TimeUnit.SECONDS);
     }
 
     /** Starts to store a subscription unless it exists. Returns false if the caller should check again later. */
@@ -110,13 +111,13 @@ public final class SubscriptionWriter {
                     if (error.isSuccess()) {
                         sendNext(user);
                     } else if (error.error().exception() instanceof RetriableException && attempt < MAX_ATTEMPTS) {
-                        AFTER_PAUSE.execute(() -> send(user, command, attempt + 1));
+                        afterPause.execute(() -> send(user, command, attempt + 1));
                     } else {
                         LOG.warn(
                                 "event=queue_subscription_failed user={} reason=\"{}\" action=\"set share.auto.offset.reset=earliest, or new partitions may skip records\"",
                                 user,
                                 error.messageWithFallback());
-                        AFTER_PAUSE.execute(() -> sendNext(user));
+                        afterPause.execute(() -> sendNext(user));
                     }
                 });
     }

@@ -15,6 +15,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -98,7 +99,7 @@ class AuditTest {
                 .setResourceName("orders")
                 .setConfigs(configs));
         RequestContext request = new RequestContext(
-                new ConnectionState(1, "PLAINTEXT", ADDRESS, CALLER.principal()),
+                new ConnectionState(NodeRuntime.SYSTEM, 1, "PLAINTEXT", ADDRESS, CALLER.principal()),
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS.id,
                 (short) 1,
                 "app",
@@ -120,7 +121,7 @@ class AuditTest {
     void restoreIsLoggedWithItsTopicsAndOptions() {
         var spec = new RestoreSpec(TopicScope.topic("a"), "b", List.of(), true, RestoreSpec.OnConflict.REPLACE);
         RequestContext request = new RequestContext(
-                new ConnectionState(1, "PLAINTEXT", ADDRESS, CALLER.principal()),
+                new ConnectionState(NodeRuntime.SYSTEM, 1, "PLAINTEXT", ADDRESS, CALLER.principal()),
                 OperatorApis.START_RESTORE,
                 (short) 0,
                 "app",

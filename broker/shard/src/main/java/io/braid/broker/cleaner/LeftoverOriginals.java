@@ -15,6 +15,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.compact.Original;
 import io.braid.log.compact.Survivors;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,12 +23,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /** Connects the leftovers that views read to the homes of their partitions, whose compaction they follow. Used by the cleaner's thread. */
 public final class LeftoverOriginals {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final MoveEnvironment moves;
     private final TopicSettingsCache settings;
@@ -35,7 +36,13 @@ public final class LeftoverOriginals {
     private final PeerCalls peers;
 
     public LeftoverOriginals(
-            int brokerId, MoveEnvironment moves, TopicSettingsCache settings, SurvivorReads local, PeerCalls peers) {
+            NodeRuntime runtime,
+            int brokerId,
+            MoveEnvironment moves,
+            TopicSettingsCache settings,
+            SurvivorReads local,
+            PeerCalls peers) {
+        this.runtime = runtime;
         this.brokerId = brokerId;
         this.moves = moves;
         this.settings = settings;
@@ -97,7 +104,7 @@ public final class LeftoverOriginals {
 
     private CompletableFuture<SurvivorsResponse> send(int leader, SurvivorsRequest request) {
         return leader == brokerId
-                ? local.serve(request).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                ? runtime.orTimeout(local.serve(request), TIMEOUT)
                 : peers.send(leader, ReplicationApis.SURVIVORS, request, TIMEOUT)
                         .thenApply(SurvivorsResponse.class::cast);
     }

@@ -5,6 +5,7 @@ import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -39,6 +40,7 @@ public final class LogCleaner implements AutoCloseable {
 
     private static final long APPLY_TIMEOUT_MS = 30_000;
 
+    private final NodeRuntime runtime;
     private volatile CleanerConfig config;
     private final Shards shards;
     private final Supplier<CompactedTopics> policies;
@@ -48,7 +50,7 @@ public final class LogCleaner implements AutoCloseable {
     /** Used instead of an interrupt, which would close the log's file channel during a read or an fsync. */
     private final CountDownLatch stop = new CountDownLatch(1);
 
-    private final Thread thread = new Thread(this::run, "braid-log-cleaner");
+    private final Thread thread;
 
     /**
      * Creates a cleaner that is not yet started.
@@ -61,13 +63,14 @@ public final class LogCleaner implements AutoCloseable {
             Supplier<CompactedTopics> policies,
             LeftoverOriginals originals,
             CleanerEvents events) {
+        this.runtime = shards.runtime();
+        this.thread = runtime.thread("braid-log-cleaner", this::run);
         this.config = config;
         this.shards = shards;
         this.policies = policies;
         this.originals = originals;
         this.events = events;
-        this.throttle = new CleanerThrottle(config.bytesPerSecond(), System::nanoTime, this::yieldFor);
-        thread.setDaemon(true);
+        this.throttle = new CleanerThrottle(config.bytesPerSecond(), runtime::nowNs, this::yieldFor);
     }
 
     /**
@@ -96,7 +99,7 @@ public final class LogCleaner implements AutoCloseable {
         try {
             while (true) {
                 ScanResult lap = scanShards(shards.ids());
-                events.onRound(lap.maxDirtyRatio(), System.currentTimeMillis());
+                events.onRound(lap.maxDirtyRatio(), runtime.wallMs());
                 awaitNextRound(lap.left());
             }
         } catch (InterruptedException e) {
@@ -109,7 +112,7 @@ public final class LogCleaner implements AutoCloseable {
      * may have to be sealed or committed first, and should not have to wait for another round after that.
      */
     private void awaitNextRound(List<Integer> shardsLeft) throws InterruptedException {
-        long endedNs = System.nanoTime();
+        long endedNs = runtime.nowNs();
         List<Integer> left = shardsLeft;
         long pauseMs = RESCAN_BACKOFF_MS;
         while (!left.isEmpty() && millisSince(endedNs) + pauseMs < config.backoffMs()) {
@@ -127,8 +130,8 @@ public final class LogCleaner implements AutoCloseable {
         }
     }
 
-    private static long millisSince(long ns) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ns);
+    private long millisSince(long ns) {
+        return TimeUnit.NANOSECONDS.toMillis(runtime.nowNs() - ns);
     }
 
     /**
@@ -173,11 +176,11 @@ public final class LogCleaner implements AutoCloseable {
 
     private Optional<CompactionResult> run(int shard, CompactionScan scan, CompactionPolicy policy)
             throws InterruptedException {
-        long started = System.nanoTime();
+        long started = runtime.nowNs();
         try {
-            CompactionResult result = scan.run(policy, config.limits(), throttle, System.currentTimeMillis());
+            CompactionResult result = scan.run(policy, config.limits(), throttle, runtime.wallMs());
             shards.onCompacted(shard, result);
-            long nanos = System.nanoTime() - started;
+            long nanos = runtime.nowNs() - started;
             events.onScanned(shard, result, nanos);
             result.skipped()
                     .forEach(reason -> LOG.warn("event=compaction_skipped shard={} reason=\"{}\"", shard, reason));
@@ -208,7 +211,7 @@ public final class LogCleaner implements AutoCloseable {
     }
 
     private void awaitChanges(CompactionResult.Install install) throws InterruptedException {
-        long startedNs = System.nanoTime();
+        long startedNs = runtime.nowNs();
         while (install.pendingChanges().getAsInt() > MAX_PENDING_CHANGES && millisSince(startedNs) < APPLY_TIMEOUT_MS) {
             pause(RESCAN_BACKOFF_MS);
         }

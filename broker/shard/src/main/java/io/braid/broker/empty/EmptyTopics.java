@@ -22,6 +22,7 @@ import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,23 +71,13 @@ public final class EmptyTopics implements AutoCloseable {
     private static final int MAX_TRACKED =
             Integer.highestOneBit((int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 1024));
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final MetadataSource metadata;
     private final Shards shards;
     private final PeerCalls peers;
     private final LongSupplier clockMs;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            runnable -> {
-                Thread created = new Thread(runnable, "braid-empty-topics");
-                created.setDaemon(true);
-                return created;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor thread;
 
     /** Read by any thread. */
     private volatile EmptySince seen = new EmptySince();
@@ -112,6 +103,8 @@ public final class EmptyTopics implements AutoCloseable {
      * @param clockMs a monotonic clock
      */
     public EmptyTopics(int brokerId, MetadataSource metadata, Shards shards, PeerCalls peers, LongSupplier clockMs) {
+        this.runtime = shards.runtime();
+        this.thread = NodeRuntime.discarding(runtime.pool("braid-empty-topics", 1, 10, new SynchronousQueue<>()));
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.shards = shards;
@@ -204,8 +197,7 @@ public final class EmptyTopics implements AutoCloseable {
     private void finishPendingWork(ClusterImage image) throws InterruptedException {
         if (closedSome) {
             closedSome = false;
-            closedSome |= shards.sweepClosed(image)
-                    .completeOnTimeout(true, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            closedSome |= runtime.completeOnTimeout(shards.sweepClosed(image), true, TIMEOUT.toMillis())
                     .join();
         }
         if (!undecided.isEmpty()) {
@@ -309,9 +301,11 @@ public final class EmptyTopics implements AutoCloseable {
         }
 
         private void request(int shardId, List<TopicImage> topics) {
-            long[] ends = shards.ends(
-                            shardId, topics.stream().map(TopicImage::id).toList())
-                    .completeOnTimeout(new long[0], TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            long[] ends = runtime.completeOnTimeout(
+                            shards.ends(
+                                    shardId, topics.stream().map(TopicImage::id).toList()),
+                            new long[0],
+                            TIMEOUT.toMillis())
                     .join();
             for (int i = 0; i < ends.length; i++) {
                 if (ends[i] >= 0) {

@@ -14,6 +14,7 @@ import io.braid.image.Endpoint;
 import io.braid.log.entry.EntryRun;
 import io.braid.protocol.network.LeasedResponse;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ final class FetchLane {
         void copySnapshot(int shardId, int leaderEpoch);
     }
 
+    private final NodeRuntime runtime;
     private final int leaderId;
     private final ReplicationLane lane;
     private final ReplicaFetchSettings settings;
@@ -109,6 +111,7 @@ final class FetchLane {
             Throttle throttle,
             Host host,
             RandomGenerator random) {
+        this.runtime = NodeRuntime.of(loop);
         this.leaderId = leaderId;
         this.lane = lane;
         this.settings = settings;
@@ -358,7 +361,7 @@ final class FetchLane {
     }
 
     private boolean isThrottled() {
-        long delayNs = lane == ReplicationLane.CATCHING_UP ? throttle.delayNs(System.nanoTime()) : 0;
+        long delayNs = lane == ReplicationLane.CATCHING_UP ? throttle.delayNs(runtime.nowNs()) : 0;
         if (delayNs > 0 && !throttled) {
             throttled = true;
             loop.schedule(
@@ -405,7 +408,7 @@ final class FetchLane {
             backoff.reset();
             LOG.info("event=replica_lane_open leader={} lane={} shards={}", leaderId, lane, followed.size());
         }
-        throttle.add(lane == ReplicationLane.CATCHING_UP ? response.entriesBytes() : 0, System.nanoTime());
+        throttle.add(lane == ReplicationLane.CATCHING_UP ? response.entriesBytes() : 0, runtime.nowNs());
         Applying applying = new Applying();
         for (ShardUpdate updates : response.updates()) {
             FollowedShard shard = followed.get(updates.shardId());

@@ -6,12 +6,12 @@ import io.braid.broker.shard.FollowListener;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Each link has its own connections and event loop, so that an unreachable leader does not stall the others.
  */
 public final class LeaderLinks implements FollowListener, AutoCloseable {
+    private final NodeRuntime runtime;
     private final ReplicaFetchSettings settings;
     private final FollowerShards shards;
     private final ClusterView membership;
@@ -39,6 +40,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
             SnapshotTarget target,
             ClusterView membership,
             EventLoopGroup group) {
+        this.runtime = NodeRuntime.of(group);
         this.settings = settings;
         this.shards = shards;
         this.membership = membership;
@@ -51,14 +53,14 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
 
     /** Changes the limits on the rate and concurrency of copies. */
     public void setCopyLimits(CopyLimits limits) {
-        throttles.all().rate(limits.bytesPerSecond(), System.nanoTime());
+        throttles.all().rate(limits.bytesPerSecond(), runtime.nowNs());
         incomingMoves.limit(limits.concurrentMoves());
         startQueuedMoves();
     }
 
     /** Limits the combined catch-up rate of these shards, in addition to the limit for all shards. */
     public void throttleShards(Set<Integer> shardIds, long bytesPerSecond) {
-        throttles.named().rate(bytesPerSecond, System.nanoTime());
+        throttles.named().rate(bytesPerSecond, runtime.nowNs());
         throttles.name(shardIds);
         links.values().forEach(LeaderLink::onThrottlesChanged);
     }
@@ -126,7 +128,7 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
     private LeaderLink link(int leaderId) {
         EventLoop loop = group.next();
         LeaderLink created =
-                new LeaderLink(leaderId, settings, shards, membership, loop, throttles, copier, new SplittableRandom());
+                new LeaderLink(leaderId, settings, shards, membership, loop, throttles, copier, runtime.fastRandom());
         connect(created, membership.image().broker(leaderId));
         return created;
     }

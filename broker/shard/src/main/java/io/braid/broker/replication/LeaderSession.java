@@ -8,6 +8,7 @@ import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
@@ -57,6 +58,7 @@ final class LeaderSession {
     private static final long MAX_HOLD_MS = 1;
     private static final long BUSY_RETRY_MS = 1;
 
+    private final NodeRuntime runtime;
     private final Follower follower;
     private final LeaderShards shards;
     private final LongSupplier metadataVersion;
@@ -91,6 +93,7 @@ final class LeaderSession {
             LongSupplier metadataVersion,
             EventExecutor loop,
             Executor readers) {
+        this.runtime = NodeRuntime.of(loop);
         this.follower = follower;
         this.shards = shards;
         this.metadataVersion = metadataVersion;
@@ -361,14 +364,14 @@ final class LeaderSession {
 
     private void armTimer() {
         if ((timer == null || timer.isDone()) && !parked.isEmpty() && !ended) {
-            long waitNs = parked.peek().deadlineNs() - System.nanoTime();
+            long waitNs = parked.peek().deadlineNs() - runtime.nowNs();
             timer = loop.schedule(this::onTimer, Math.max(waitNs, 0), TimeUnit.NANOSECONDS);
         }
     }
 
     private void onTimer() {
         timer = null;
-        if (!parked.isEmpty() && parked.peek().deadlineNs() - System.nanoTime() <= 0) {
+        if (!parked.isEmpty() && parked.peek().deadlineNs() - runtime.nowNs() <= 0) {
             complete(parked.poll());
         }
         armTimer();

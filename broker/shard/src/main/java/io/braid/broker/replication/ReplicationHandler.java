@@ -14,13 +14,13 @@ import io.braid.image.ShardImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -31,6 +31,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ReplicationHandler implements RequestHandler, AutoCloseable {
     private static final long IMAGE_WAIT_MS = 1000;
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final LeaderShards shards;
     private final ClusterView membership;
@@ -48,6 +49,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
      * @param readers runs reads that may block on disk I/O
      */
     public ReplicationHandler(
+            NodeRuntime runtime,
             int brokerId,
             LeaderShards shards,
             SnapshotSource.Logs logs,
@@ -55,11 +57,12 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             RequestHandler others,
             ClusterView membership,
             Executor readers) {
+        this.runtime = runtime;
         this.brokerId = brokerId;
         this.shards = shards;
         this.membership = membership;
         this.readers = readers;
-        this.snapshots = new SnapshotSource(logs, readers);
+        this.snapshots = new SnapshotSource(runtime, logs, readers);
         this.highWatermarks = highWatermarks;
         this.others = others;
     }
@@ -103,7 +106,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
 
     /** Releases snapshots that followers have abandoned. Must be called periodically. */
     public void expire() {
-        snapshots.expire(System.nanoTime());
+        snapshots.expire(runtime.nowNs());
     }
 
     @Override
@@ -115,7 +118,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         Connection connection = context.connection().get(Connection.class).orElseGet(() -> open(context.connection()));
         if (connection.session.isPresent()) {
             membership.onVersionSeen(((ReplicaFetchRequest) context.body()).metadataVersion());
-            connection.session.get().onRequest(context, System.nanoTime());
+            connection.session.get().onRequest(context, runtime.nowNs());
             return;
         }
         connection.early.add(context);
@@ -152,7 +155,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
                     follower, shards, () -> membership.image().version(), connection.state.eventLoop(), readers);
             connection.session = Optional.of(session);
             for (RequestContext early = connection.early.poll(); early != null; early = connection.early.poll()) {
-                session.onRequest(early, System.nanoTime());
+                session.onRequest(early, runtime.nowNs());
             }
         }
     }
@@ -213,9 +216,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             action.run();
             return;
         }
-        var unused = membership
-                .awaitVersion(version)
-                .orTimeout(IMAGE_WAIT_MS, TimeUnit.MILLISECONDS)
+        var unused = runtime.orTimeout(membership.awaitVersion(version), IMAGE_WAIT_MS)
                 .whenComplete(
                         (done, failure) -> context.connection().eventLoop().execute(action));
     }

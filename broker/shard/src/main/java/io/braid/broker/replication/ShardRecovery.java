@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,8 +91,7 @@ public final class ShardRecovery {
     }
 
     private CompletableFuture<Optional<ReplicaLog>> localLog(int shardId) {
-        return shards.describeLog(shardId)
-                .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return metadata.runtime().completeOnTimeout(shards.describeLog(shardId), Optional.empty(), TIMEOUT.toMillis());
     }
 
     private CompletableFuture<Optional<ReplicaLog>> remoteLog(int brokerId, ReplicaLogRequest request) {

@@ -13,6 +13,7 @@ import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -57,13 +57,14 @@ final class SnapshotCopier implements AutoCloseable {
 
     private static final long SMALL_COPY_BYTES = 64 << 20;
 
+    private final NodeRuntime runtime;
     private final ReplicaFetchSettings settings;
     private final SnapshotTarget target;
     private final ClusterView membership;
     private final CopyThrottles throttles;
     private final EventLoopGroup group;
-    private final ExecutorService threads = copyThreads(CONCURRENT_COPIES);
-    private final ExecutorService namedThread = copyThreads(1);
+    private final ExecutorService threads;
+    private final ExecutorService namedThread;
     /** The shards that are being copied. A shard whose throttle changes can be queued on both executors. */
     private final Set<Integer> copying = ConcurrentHashMap.newKeySet();
 
@@ -82,19 +83,14 @@ final class SnapshotCopier implements AutoCloseable {
             ClusterView membership,
             CopyThrottles throttles,
             EventLoopGroup group) {
+        this.runtime = NodeRuntime.of(group);
+        this.threads = runtime.pool("braid-replica-copy", CONCURRENT_COPIES);
+        this.namedThread = runtime.pool("braid-replica-copy", 1);
         this.settings = settings;
         this.target = target;
         this.membership = membership;
         this.throttles = throttles;
         this.group = group;
-    }
-
-    private static ExecutorService copyThreads(int count) {
-        return Executors.newFixedThreadPool(count, task -> {
-            Thread created = new Thread(task, "braid-replica-copy");
-            created.setDaemon(true);
-            return created;
-        });
     }
 
     /**
@@ -271,7 +267,7 @@ final class SnapshotCopier implements AutoCloseable {
             if (closed || !job.wanted().getAsBoolean()) {
                 return false;
             }
-            if (throttle.delayNs(System.nanoTime()) > 0) {
+            if (throttle.delayNs(runtime.nowNs()) > 0) {
                 TimeUnit.MILLISECONDS.sleep(THROTTLE_STEP_MS);
                 continue;
             }
@@ -292,7 +288,7 @@ final class SnapshotCopier implements AutoCloseable {
                 install.write(position, ((FetchedRecords.Bytes) part).buffer().nioBuffer());
             }
             position += size;
-            throttle.add(size, System.nanoTime());
+            throttle.add(size, runtime.nowNs());
         }
         return true;
     }

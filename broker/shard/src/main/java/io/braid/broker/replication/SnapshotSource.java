@@ -9,6 +9,7 @@ import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,12 +70,14 @@ public final class SnapshotSource implements AutoCloseable {
         }
     }
 
+    private final NodeRuntime runtime;
     private final Logs logs;
     private final Executor readers;
     private final Map<Long, Copy> copies = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
 
-    SnapshotSource(Logs logs, Executor readers) {
+    SnapshotSource(NodeRuntime runtime, Logs logs, Executor readers) {
+        this.runtime = runtime;
         this.logs = logs;
         this.readers = readers;
     }
@@ -107,7 +110,7 @@ public final class SnapshotSource implements AutoCloseable {
         }
         closeIf(copy -> copy.brokerId == brokerId && copy.shardId == shardId);
         long id = lastId.incrementAndGet();
-        copies.put(id, new Copy(brokerId, shardId, snapshot, System.nanoTime()));
+        copies.put(id, new Copy(brokerId, shardId, snapshot, runtime.nowNs()));
         return ReplicaSnapshotResponse.of(id, manifest);
     }
 
@@ -122,7 +125,7 @@ public final class SnapshotSource implements AutoCloseable {
             copy.snapshot.close();
             context.reply(ReplicaSnapshotChunkResponse.of(FetchedRecords.EMPTY));
         } else {
-            copy.usedNs = System.nanoTime();
+            copy.usedNs = runtime.nowNs();
             read(context, () -> bytes(copy.snapshot, request), ReplicaSnapshotChunkResponse::failed);
         }
     }

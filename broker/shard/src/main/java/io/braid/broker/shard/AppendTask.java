@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
@@ -12,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param waitForCommit true for acks=all, which completes when every batch is committed; otherwise the task
  *     completes when the batches are appended, and flushed if the flush mode requires it
- * @param deadlineMs the {@link SteadyClock} time at which the task fails with REQUEST_TIMED_OUT
+ * @param deadlineMs the {@link NodeRuntime#steadyMs} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer the producer of the transactional batches, if there are any
  * @param onDone called once when every batch has a result, on the shard thread or the submitting thread
  */

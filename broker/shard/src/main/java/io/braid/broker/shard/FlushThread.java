@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -16,9 +17,8 @@ final class FlushThread implements Runnable {
     private final Thread thread;
     private volatile boolean running = true;
 
-    FlushThread(String name) {
-        this.thread = new Thread(this, name);
-        this.thread.setDaemon(true);
+    FlushThread(NodeRuntime runtime, String name) {
+        this.thread = runtime.thread(name, this);
     }
 
     void start() {

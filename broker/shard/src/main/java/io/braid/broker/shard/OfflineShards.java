@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.Command;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -14,11 +15,13 @@ import org.slf4j.LoggerFactory;
 final class OfflineShards {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineShards.class);
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final InSyncProposer proposer;
     private final Map<Integer, InSyncWithdrawal> withdrawals = new HashMap<>();
 
-    OfflineShards(int brokerId, InSyncProposer proposer) {
+    OfflineShards(NodeRuntime runtime, int brokerId, InSyncProposer proposer) {
+        this.runtime = runtime;
         this.brokerId = brokerId;
         this.proposer = proposer;
     }
@@ -40,8 +43,8 @@ final class OfflineShards {
 
     private void propose(InSyncWithdrawal withdrawal, Command.AlterShard command) {
         LOG.warn("event=in_sync_set_left shard={} members={}", command.shardId(), command.inSync());
-        var unused = proposer.propose(command)
-                .whenComplete((result, failure) -> onResult(withdrawal, System.currentTimeMillis()));
+        var unused =
+                proposer.propose(command).whenComplete((result, failure) -> onResult(withdrawal, runtime.wallMs()));
     }
 
     private synchronized void onResult(InSyncWithdrawal withdrawal, long nowMs) {

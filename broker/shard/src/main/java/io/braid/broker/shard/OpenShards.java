@@ -8,6 +8,7 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,14 +36,15 @@ final class OpenShards {
     private static final long CLOSE_TIMEOUT_S = 30;
     private static final long RETIRE_TIMEOUT_S = 60;
 
+    private final NodeRuntime runtime;
     private final LogDirectories directories;
     private final ShardHost.Context context;
     private final List<ShardThread> threads = new ArrayList<>();
-    private final FlushThread flushThread = new FlushThread("braid-flush");
+    private final FlushThread flushThread;
     private final List<RowReads> rowReads = new ArrayList<>(); // One for each thread.
-    private final ExecutorService background = Executors.newFixedThreadPool(2, daemons("braid-log-background"));
+    private final ExecutorService background;
     private final ExecutorService rowReaders;
-    private final ExecutorService moveReaders = Executors.newFixedThreadPool(2, daemons("braid-move-reader"));
+    private final ExecutorService moveReaders;
     private volatile MoveEnvironment moves;
     private final Map<Integer, ShardHost> hosts = new ConcurrentHashMap<>();
 
@@ -55,7 +54,7 @@ final class OpenShards {
         /**
          * Runs the action.
          *
-         * @param nowMs the {@link SteadyClock} time
+         * @param nowMs the {@link NodeRuntime#steadyMs} time
          */
         void run(ShardHost host, long nowMs);
     }
@@ -66,18 +65,22 @@ final class OpenShards {
      * @param acked see {@link FollowListener#acked}
      */
     OpenShards(
+            NodeRuntime runtime,
             ReplicaConfig replicaConfig,
             LogDirectories directories,
             int shardThreads,
             InSyncProposer proposer,
             Consumer<FollowerPosition> acked,
             ShardEvents events,
-            TransactionJoins transactions,
-            LongSupplier clockMs) {
+            TransactionJoins transactions) {
+        this.runtime = runtime;
+        this.flushThread = new FlushThread(runtime, "braid-flush");
+        this.background = runtime.pool("braid-log-background", 2);
+        this.moveReaders = runtime.pool("braid-move-reader", 2);
         this.directories = directories;
-        this.rowReaders = Executors.newFixedThreadPool(Math.max(2, shardThreads), daemons("braid-state-reader"));
+        this.rowReaders = runtime.pool("braid-state-reader", Math.max(2, shardThreads));
         for (int i = 0; i < shardThreads; i++) {
-            threads.add(new ShardThread("braid-shard-" + i, clockMs));
+            threads.add(new ShardThread(runtime, "braid-shard-" + i));
             rowReads.add(new RowReads(threads.get(i), rowReaders));
         }
         this.context = new ShardHost.Context(
@@ -92,14 +95,6 @@ final class OpenShards {
                 new StateCounters(),
                 () -> moves,
                 moveReaders);
-    }
-
-    static ThreadFactory daemons(String name) {
-        return runnable -> {
-            Thread thread = new Thread(runnable, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     OpenTransactionLimit transactionLimit() {
@@ -123,7 +118,7 @@ final class OpenShards {
     void recover(int threads) throws IOException {
         List<Integer> ids = directories.shardsOnDisk();
         int parallel = Math.max(1, Math.min(ids.size(), threads));
-        ExecutorService pool = Executors.newFixedThreadPool(parallel);
+        ExecutorService pool = runtime.pool("braid-recovery", parallel);
         try {
             var opened = ids.stream().map(id -> pool.submit(() -> open(id))).toList();
             for (var one : opened) {

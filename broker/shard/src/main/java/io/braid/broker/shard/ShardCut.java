@@ -64,7 +64,7 @@ public final class ShardCut implements AutoCloseable {
                 return;
             }
             ShardCut cut = new ShardCut(host);
-            after(leaseMs, cut::expire);
+            after(shards, leaseMs, cut::expire);
             result.complete(cut);
         });
     }
@@ -93,7 +93,10 @@ public final class ShardCut implements AutoCloseable {
             } else if (host.archive().isCurrent()) {
                 action.accept(host, result);
             } else if (retries > 0) {
-                after(CATALOG_RETRY_MS, () -> submit(shards, shardId, leaderEpoch, retries - 1, action, result));
+                after(
+                        shards,
+                        CATALOG_RETRY_MS,
+                        () -> submit(shards, shardId, leaderEpoch, retries - 1, action, result));
             } else {
                 fail(result, shardId, "has not applied the latest catalog of its archive");
             }
@@ -103,9 +106,8 @@ public final class ShardCut implements AutoCloseable {
         }
     }
 
-    private static void after(long delayMs, Runnable task) {
-        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(task);
+    private static void after(Shards shards, long delayMs, Runnable task) {
+        shards.runtime().delayed(delayMs, TimeUnit.MILLISECONDS).execute(task);
     }
 
     public int shardId() {

@@ -6,7 +6,7 @@ interface ShardMessage {
     /**
      * Runs on the shard thread; must not block.
      *
-     * @param nowMs the {@link SteadyClock} time
+     * @param nowMs the {@link NodeRuntime#steadyMs} time
      */
     void run(long nowMs);
 }

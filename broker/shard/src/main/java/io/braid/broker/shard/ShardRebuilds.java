@@ -1,9 +1,10 @@
 package io.braid.broker.shard;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,9 +23,10 @@ final class ShardRebuilds implements AutoCloseable {
     private final AssignedShards assigned;
     private final StateCounters counters;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final ExecutorService threads = Executors.newCachedThreadPool(OpenShards.daemons("braid-rebuild"));
+    private final ExecutorService threads;
 
-    ShardRebuilds(OpenShards open, AssignedShards assigned, StateCounters counters) {
+    ShardRebuilds(NodeRuntime runtime, OpenShards open, AssignedShards assigned, StateCounters counters) {
+        this.threads = runtime.pool("braid-rebuild", Integer.MAX_VALUE, 1, new SynchronousQueue<>());
         this.open = open;
         this.assigned = assigned;
         this.counters = counters;

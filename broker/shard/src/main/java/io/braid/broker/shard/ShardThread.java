@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +37,7 @@ final class ShardThread implements Runnable {
     /** After a slow inline write, this thread does all writes for this multiple of its duration. */
     static final int SLOW_WRITE_BACKOFF = 20;
 
+    private final NodeRuntime runtime;
     private final ManyToOneConcurrentArrayQueue<ShardMessage> inbox =
             new ManyToOneConcurrentArrayQueue<>(INBOX_CAPACITY);
     // Messages from the owner to itself: follow-ups, and those that overflowed the inbox.
@@ -46,7 +47,6 @@ final class ShardThread implements Runnable {
     private final Queue<ShardMessage> deferred = new ConcurrentLinkedQueue<>();
     private final List<ShardHost> hosts = new ArrayList<>();
     private final List<ShardHost> dirty = new ArrayList<>();
-    private final LongSupplier clockMs;
     private final Thread thread;
     /** The holder of this lock owns the shards. The thread holds it except while it is parked. */
     private final ReentrantLock ownership = new ReentrantLock();
@@ -61,10 +61,9 @@ final class ShardThread implements Runnable {
     /** The thread in {@link #runWithFollowUps}, or null. Threads only compare it with themselves, so it need not be volatile. */
     private Thread collector;
 
-    ShardThread(String name, LongSupplier clockMs) {
-        this.clockMs = clockMs;
-        this.thread = new Thread(this, name);
-        this.thread.setDaemon(true);
+    ShardThread(NodeRuntime runtime, String name) {
+        this.runtime = runtime;
+        this.thread = runtime.thread(name, this);
     }
 
     void start() {
@@ -136,11 +135,11 @@ final class ShardThread implements Runnable {
             return false;
         }
         try {
-            long startMs = clockMs.getAsLong();
+            long startMs = runtime.steadyMs();
             if (startMs < inlineWritesFromMs || !write.test(startMs)) {
                 return false;
             }
-            long tookMs = clockMs.getAsLong() - startMs;
+            long tookMs = runtime.steadyMs() - startMs;
             if (tookMs >= SLOW_WRITE_MS) {
                 inlineWritesFromMs = startMs + tookMs * SLOW_WRITE_BACKOFF;
             }
@@ -245,12 +244,12 @@ final class ShardThread implements Runnable {
     public void run() {
         ownership.lock(); // Held permanently once the thread has exited.
         while (running) {
-            if (poll(clockMs.getAsLong()) == 0 && dirty.isEmpty()) {
+            if (poll(runtime.steadyMs()) == 0 && dirty.isEmpty()) {
                 park();
             }
         }
         ended = true;
-        while (poll(clockMs.getAsLong()) > 0) {} // Some messages hold buffers that they must release.
+        while (poll(runtime.steadyMs()) > 0) {} // Some messages hold buffers that they must release.
     }
 
     /** Runs one duty cycle and returns the number of messages processed. */

@@ -17,7 +17,9 @@ import io.braid.log.compact.CompactionScan;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
+import io.braid.log.remote.RemoteScans;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +30,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,7 +37,6 @@ import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -61,6 +61,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** The number of partitions of one request that a shard handles per poll, in about half a millisecond. */
     private static final int READ_SLICE = 1024;
 
+    private final NodeRuntime runtime;
     private final LogDirectories directories;
     private final FollowNotifier following;
     private final OfflineShards offline;
@@ -68,6 +69,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     private final AssignedShards assigned;
     private final ShardReplication replication;
     private final ShardRebuilds rebuilds;
+    private final RemoteScans remoteScans;
     private volatile TransactionJoins transactions = Shards::withoutTransactions;
 
     /**
@@ -76,31 +78,32 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * @param proposer submits ISR changes to the controllers; called on shard threads
      */
     public Shards(
+            NodeRuntime runtime,
             ReplicaConfig replicaConfig,
             LogDirectories directories,
             int shardThreads,
             InSyncProposer proposer,
             ShardEvents events) {
-        this(replicaConfig, directories, shardThreads, proposer, events, SteadyClock.SYSTEM::nowMs);
-    }
-
-    Shards(
-            ReplicaConfig replicaConfig,
-            LogDirectories directories,
-            int shardThreads,
-            InSyncProposer proposer,
-            ShardEvents events,
-            LongSupplier clockMs) {
+        this.runtime = runtime;
+        this.remoteScans = new RemoteScans(runtime);
         this.directories = directories;
         int brokerId = replicaConfig.brokerId();
         this.following = new FollowNotifier(brokerId);
-        this.offline = new OfflineShards(brokerId, proposer);
+        this.offline = new OfflineShards(runtime, brokerId, proposer);
         this.open = new OpenShards(
-                replicaConfig, directories, shardThreads, proposer, following::acked, events, this::join, clockMs);
+                runtime, replicaConfig, directories, shardThreads, proposer, following::acked, events, this::join);
         this.assigned = new AssignedShards(brokerId, directories, open, following, offline);
         this.replication = new ShardReplication(directories, open, assigned);
-        this.rebuilds = new ShardRebuilds(open, assigned, open.counters());
+        this.rebuilds = new ShardRebuilds(runtime, open, assigned, open.counters());
         open.start();
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
+    }
+
+    public RemoteScans remoteScans() {
+        return remoteScans;
     }
 
     /** Returns the limit on open transactions, across all shards. */
@@ -147,7 +150,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         for (int id : directories.pollSpace()) {
             open.submitControl(id, (host, nowMs) -> host.onDirectoryFailed());
         }
-        offline.tick(System.currentTimeMillis());
+        offline.tick(runtime.wallMs());
         rebuilds.poll();
     }
 
@@ -398,8 +401,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
                     });
                 })
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(all)
-                .completeOnTimeout(null, maxWaitMs, TimeUnit.MILLISECONDS)
+        return runtime.completeOnTimeout(CompletableFuture.allOf(all), null, maxWaitMs)
                 .thenApply(done -> List.copyOf(quiet));
     }
 

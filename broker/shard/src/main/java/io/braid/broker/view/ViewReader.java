@@ -15,6 +15,7 @@ import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ public final class ViewReader {
     /** The record size that is used to estimate the size of the next response. */
     private static final int EXPECTED_RECORD_BYTES = 512;
 
+    private final NodeRuntime runtime;
     private final ShardAccess shards;
     private final Supplier<ClusterImage> image;
     private final TopicNames names;
@@ -59,7 +61,13 @@ public final class ViewReader {
      * @param committed whether the client uses read_committed isolation
      */
     public ViewReader(
-            ShardAccess shards, Supplier<ClusterImage> image, TopicNames names, TopicImage view, boolean committed) {
+            NodeRuntime runtime,
+            ShardAccess shards,
+            Supplier<ClusterImage> image,
+            TopicNames names,
+            TopicImage view,
+            boolean committed) {
+        this.runtime = runtime;
         this.shards = shards;
         this.image = image;
         this.names = names;
@@ -72,7 +80,7 @@ public final class ViewReader {
      * partition's shard.
      */
     public static PartitionSnapshot snapshot(
-            ShardAccess shards,
+            Shards shards,
             Supplier<ClusterImage> image,
             Shards.Snapshots snapshots,
             TopicImage view,
@@ -81,7 +89,7 @@ public final class ViewReader {
                 view.id(),
                 clientLeaderEpoch,
                 0,
-                new ViewReader(shards, image, new TopicNames(0), view, false)::at,
+                new ViewReader(shards.runtime(), shards, image, new TopicNames(0), view, false)::at,
                 null);
     }
 
@@ -96,6 +104,10 @@ public final class ViewReader {
     /** Returns the view's records in a snapshot of the shard's log, as this client sees them. */
     public ViewedLog at(SharedLogSnapshot sharedLog) {
         return new ViewedLog(this, sharedLog);
+    }
+
+    long nowNs() {
+        return runtime.nowNs();
     }
 
     /**

@@ -46,7 +46,7 @@ public final class ViewedLog implements ReadableRecords {
             return 0;
         }
         try (ViewCounts counts = reader.counts(sharedLog, false)) {
-            return counts.count(from, endOffset, System.nanoTime());
+            return counts.count(from, endOffset, reader.nowNs());
         }
     }
 

@@ -16,6 +16,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -59,6 +60,7 @@ class ReplicationLinkTest {
     @BeforeEach
     void start() throws IOException {
         handler = new ReplicationHandler(
+                NodeRuntime.SYSTEM,
                 LEADER,
                 leader,
                 (shard, forMove, found) -> {},

@@ -16,6 +16,7 @@ import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.LogListener;
 import io.braid.log.state.StateBudget;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +38,9 @@ final class ManualShard implements AutoCloseable {
     final OpenTransactionLimit transactionLimit = new OpenTransactionLimit();
     final List<Runnable> reads = new ArrayList<>();
     final ArrayDeque<Runnable> background = new ArrayDeque<>();
-    final ShardThread thread = new ShardThread("manual", () -> 0);
+    final ShardThread thread = new ShardThread(TestClocks.steady(() -> 0), "manual");
     /** Never started; see {@link #fsync}. */
-    final FlushThread flusher = new FlushThread("manual");
+    final FlushThread flusher = new FlushThread(NodeRuntime.SYSTEM, "manual");
 
     final int brokerId;
     private final MoveEnvironment moves;

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * thread.
  */
 class ShardThreadTest {
-    private final ShardThread thread = new ShardThread("test", System::currentTimeMillis);
+    private final ShardThread thread = new ShardThread(NodeRuntime.SYSTEM, "test");
     private final AtomicInteger ran = new AtomicInteger();
     private final CountDownLatch all = new CountDownLatch(2);
 
@@ -143,7 +144,7 @@ class ShardThreadTest {
     @Test
     void slowInlineWriteLeavesTheNextWritesToTheThread() {
         AtomicLong clock = new AtomicLong();
-        ShardThread slow = new ShardThread("slow", clock::get);
+        ShardThread slow = new ShardThread(TestClocks.steady(clock::get), "slow");
         slow.start();
         try {
             writeWhenIdle(slow, nowMs -> clock.addAndGet(ShardThread.SLOW_WRITE_MS) > 0);

@@ -139,12 +139,12 @@ final class TwoBrokers implements AutoCloseable {
         directory.pollSpace();
         directories.add(directory);
         Shards created = new Shards(
+                TestClocks.ahead(skippedMs::get),
                 new ReplicaConfig(id, FlushMode.REPLICATED, MAX_LAG_MS),
                 new LogDirectories(List.of(path), List.of(directory)),
                 1,
                 controller::submit,
-                ShardEvents.NONE,
-                () -> SteadyClock.SYSTEM.nowMs() + skippedMs.get());
+                ShardEvents.NONE);
         created.onMoves(new WithoutMoves());
         return created;
     }

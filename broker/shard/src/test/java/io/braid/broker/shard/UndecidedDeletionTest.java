@@ -9,6 +9,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,11 @@ class UndecidedDeletionTest {
             @Override
             public ClusterImage image() {
                 return stale;
+            }
+
+            @Override
+            public NodeRuntime runtime() {
+                return NodeRuntime.SYSTEM;
             }
 
             @Override

@@ -21,6 +21,7 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,7 +52,8 @@ class ViewReadsTest {
         brokers.controller.apply(new Command.CreateTopics(
                 List.of(NewTopic.of(VIEW, "all", 1, 2, Map.of(TopicImage.VIEW_OF, "t"))), new PoolPolicy(1, 2), false));
         TopicImage view = brokers.controller.image().topic(VIEW).orElseThrow();
-        reader = new ViewReader(brokers.leader, brokers.controller::image, new TopicNames(), view, true);
+        reader = new ViewReader(
+                NodeRuntime.SYSTEM, brokers.leader, brokers.controller::image, new TopicNames(), view, true);
     }
 
     @AfterEach
@@ -112,7 +114,12 @@ class ViewReadsTest {
                 .withRelocations(Relocations.NONE.with(List.of(relocation), PartitionKey.FIRST_MOVED + 1));
         ClusterImage image = ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(topic)));
         reader = new ViewReader(
-                brokers.leader, () -> image, new TopicNames(), real.topic(VIEW).orElseThrow(), true);
+                NodeRuntime.SYSTEM,
+                brokers.leader,
+                () -> image,
+                new TopicNames(),
+                real.topic(VIEW).orElseThrow(),
+                true);
         PartitionSnapshot snapshot = snapshot();
         assertThat(snapshot.view().orElseThrow().stableOffset(snapshot.highWatermark()))
                 .isEqualTo(offset);
@@ -147,7 +154,8 @@ class ViewReadsTest {
         brokers.follower = brokers.reopen(brokers.follower, brokers.followerId(), LogConfig.defaults());
         brokers.apply();
         TopicImage view = brokers.controller.image().topic(VIEW).orElseThrow();
-        reader = new ViewReader(brokers.leader, brokers.controller::image, new TopicNames(), view, true);
+        reader = new ViewReader(
+                NodeRuntime.SYSTEM, brokers.leader, brokers.controller::image, new TopicNames(), view, true);
         write(TestBatches.plain(0, 3, 2));
         CompletableFuture<Errors> moved = new CompletableFuture<>();
         brokers.leader.moveLogStart(brokers.shard, TestBatches.TOPIC, 0, 1, (error, start) -> moved.complete(error));

@@ -22,6 +22,7 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -150,7 +151,8 @@ class MovedPartitionViewTest {
         Map<String, String> all = new HashMap<>(configs);
         all.put(TopicImage.VIEW_OF, "own");
         TopicImage view = new TopicImage(new Uuid(3, 3), "view", 1, false, PLACEMENT, Configs.of(all));
-        return new ViewReader((shardId, read, onDone) -> onDone.run(), () -> image, names, view, false)
+        return new ViewReader(
+                        NodeRuntime.SYSTEM, (shardId, read, onDone) -> onDone.run(), () -> image, names, view, false)
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

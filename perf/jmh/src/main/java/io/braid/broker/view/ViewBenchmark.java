@@ -14,6 +14,7 @@ import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,7 +65,7 @@ public class ViewBenchmark {
         }
         TopicImage view = new TopicImage(
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
-        reader = new ViewReader(null, () -> image, new TopicNames(), view, false);
+        reader = new ViewReader(NodeRuntime.SYSTEM, null, () -> image, new TopicNames(), view, false);
         whole = new SharedLogSnapshot(
                 0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }

@@ -10,11 +10,11 @@ import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.broker.peer.StorageReport;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.log.SharedLog;
 import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
 import io.braid.log.archive.LogArchive;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +90,7 @@ public record LocalStorage(
                 case DISCARD -> archive.discardStranded();
             }
             result.complete(Optional.of(new Replica(
-                    describe(shardId, log, SteadyClock.SYSTEM.nowMs()), archive.damage(), archive.isChecking())));
+                    describe(shardId, log, NodeRuntime.SYSTEM.steadyMs()), archive.damage(), archive.isChecking())));
         });
         return result.completeOnTimeout(Optional.empty(), submitted ? SHARD_TIMEOUT_S : 0, TimeUnit.SECONDS);
     }

@@ -13,6 +13,7 @@ import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,11 @@ class FencedStoreTest {
         @Override
         public ClusterImage image() {
             return stale == null ? controller.image() : stale;
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

@@ -3,7 +3,6 @@ package io.braid.broker.transaction.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
 import io.braid.protocol.page.PageApis;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -16,10 +15,10 @@ public record TransactionHandlers(TransactionCoordinator transactions, MetadataS
                 .kafka(ApiKeys.END_TXN, new EndTxnHandler(transactions, authorizer))
                 .kafka(
                         ApiKeys.LIST_TRANSACTIONS,
-                        new ListTransactionsHandler(transactions, authorizer, SteadyClock.SYSTEM::nowMs))
+                        new ListTransactionsHandler(transactions, authorizer, metadata.runtime()::steadyMs))
                 .vendor(
                         PageApis.api(PageApis.TRANSACTIONS),
-                        new TransactionsPageHandler(transactions, authorizer, SteadyClock.SYSTEM::nowMs))
+                        new TransactionsPageHandler(transactions, authorizer, metadata.runtime()::steadyMs))
                 .kafka(
                         ApiKeys.DESCRIBE_TRANSACTIONS,
                         new DescribeTransactionsHandler(transactions, metadata, authorizer));

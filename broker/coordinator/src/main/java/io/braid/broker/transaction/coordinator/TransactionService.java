@@ -169,7 +169,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     }
 
     public void schedule(Scheduler scheduler) {
-        scheduler.every(MEASURE_INTERVAL_MS, () -> measure(System.currentTimeMillis()));
+        scheduler.every(
+                MEASURE_INTERVAL_MS, () -> measure(node.metadata().runtime().wallMs()));
     }
 
     /** Applies a metadata image that the shards have already applied. */

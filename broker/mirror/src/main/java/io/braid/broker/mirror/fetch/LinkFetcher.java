@@ -3,7 +3,6 @@ package io.braid.broker.mirror.fetch;
 import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.peer.UnsettledCopiesRequest;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
@@ -11,6 +10,7 @@ import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -305,7 +305,7 @@ final class LinkFetcher {
     }
 
     long nowMs() {
-        return SteadyClock.SYSTEM.nowMs();
+        return NodeRuntime.SYSTEM.steadyMs();
     }
 
     /** Polls soon, once for any number of calls. */

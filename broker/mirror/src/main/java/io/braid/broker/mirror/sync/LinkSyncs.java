@@ -7,9 +7,9 @@ import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.SteadyClock;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
@@ -75,7 +75,7 @@ public final class LinkSyncs {
                                 local,
                                 discovery,
                                 new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
-                        new OffsetSync(local, offsets, SteadyClock.SYSTEM::nowMs),
+                        new OffsetSync(local, offsets, NodeRuntime.SYSTEM::steadyMs),
                         new AccessSync(local, access)));
     }
 }

@@ -24,6 +24,7 @@ import io.braid.image.Promotion;
 import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +149,11 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
     @Override
     public ClusterImage image() {
         return controller.image();
+    }
+
+    @Override
+    public NodeRuntime runtime() {
+        return NodeRuntime.SYSTEM;
     }
 
     @Override

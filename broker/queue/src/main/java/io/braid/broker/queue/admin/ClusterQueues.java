@@ -109,12 +109,7 @@ public final class ClusterQueues {
     }
 
     public ClusterQueues(int nodeId, MetadataSource metadata, PeerCalls peers, LedQueues led) {
-        this(
-                nodeId,
-                metadata,
-                peers,
-                led,
-                CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS, Runnable::run));
+        this(nodeId, metadata, peers, led, metadata.runtime().delayed(RETRY_MS, TimeUnit.MILLISECONDS));
     }
 
     /** Creates an instance that runs each retry on {@code retries}, which provides the pause. */
@@ -355,7 +350,7 @@ public final class ClusterQueues {
         CompletableFuture<LedQueuesResponse> response = leader == nodeId
                 ? serve(request)
                 : peers.send(leader, request.apiKey(), request, TIMEOUT).thenApply(LedQueuesResponse.class::cast);
-        return response.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> {
+        return metadata.runtime().orTimeout(response, TIMEOUT).exceptionally(failure -> {
             // A timeout is not retried, because the caller has already waited for it.
             Throwable cause = Errors.maybeUnwrapException(failure);
             boolean slow = cause instanceof TimeoutException || cause instanceof ConnectTimeoutException;

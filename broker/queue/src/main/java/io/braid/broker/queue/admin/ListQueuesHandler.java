@@ -5,6 +5,7 @@ import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
 import io.braid.broker.share.NamedTotals;
+import io.braid.protocol.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -35,7 +36,8 @@ record ListQueuesHandler(QueueOperations node) implements RespondingHandler<List
     private final class Listing {
         private final QueueAccess access;
         private final ListQueuesRequest request;
-        private final long startNs = System.nanoTime();
+        private final NodeClock clock = node.metadata().runtime();
+        private final long startNs = clock.nowNs();
         private final List<NamedTotals> groups = new ArrayList<>();
         private final Set<Integer> failedShards = new HashSet<>();
         private String incomplete = "";
@@ -70,7 +72,7 @@ record ListQueuesHandler(QueueOperations node) implements RespondingHandler<List
             if (!ids.hasNext()) {
                 return more.map(this::from).orElseGet(() -> page(""));
             }
-            if (groups.size() == request.limit() || (!groups.isEmpty() && System.nanoTime() - startNs > PAGE_NS)) {
+            if (groups.size() == request.limit() || (!groups.isEmpty() && clock.nowNs() - startNs > PAGE_NS)) {
                 return page(groups.get(groups.size() - 1).name());
             }
             String id = ids.next();

@@ -11,6 +11,7 @@ import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueTotals;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,12 +41,13 @@ public final class QueueCensus {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueCensus.class);
 
+    private final NodeRuntime runtime;
     private final int nodeId;
     private final MetadataSource metadata;
     private final LedQueues led;
     private final Executor background;
     private volatile boolean running;
-    private volatile long nextNs = System.nanoTime();
+    private volatile long nextNs;
 
     /**
      * The result of a census.
@@ -57,6 +58,8 @@ public final class QueueCensus {
     public record Counts(long partitions, List<NamedTotals> groups) {}
 
     public QueueCensus(int nodeId, MetadataSource metadata, LedQueues led, Executor background) {
+        this.runtime = metadata.runtime();
+        this.nextNs = runtime.nowNs();
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.led = led;
@@ -65,14 +68,14 @@ public final class QueueCensus {
 
     public void schedule(Scheduler scheduler, Consumer<Counts> publish) {
         scheduler.every(INTERVAL_MS, () -> {
-            long startNs = System.nanoTime();
+            long startNs = runtime.nowNs();
             if (running || startNs - nextNs < 0) {
                 return;
             }
             CompletableFuture<Void> published = take().thenAccept(publish);
             running = true;
             var unused = published.whenComplete((done, failure) -> {
-                nextNs = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - startNs);
+                nextNs = runtime.nowNs() + PAUSE_FACTOR * (runtime.nowNs() - startNs);
                 running = false;
                 if (failure != null) {
                     LOG.debug("event=queue_census_failed", failure);
@@ -140,8 +143,7 @@ public final class QueueCensus {
                 .toList());
     }
 
-    private static <T> CompletableFuture<List<T>> orEmpty(CompletableFuture<List<T>> result) {
-        return result.exceptionally(failure -> List.of())
-                .completeOnTimeout(List.of(), INTERVAL_MS, TimeUnit.MILLISECONDS);
+    private <T> CompletableFuture<List<T>> orEmpty(CompletableFuture<List<T>> result) {
+        return runtime.completeOnTimeout(result.exceptionally(failure -> List.of()), List.of(), INTERVAL_MS);
     }
 }

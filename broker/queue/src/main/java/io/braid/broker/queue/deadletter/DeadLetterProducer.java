@@ -106,7 +106,8 @@ public final class DeadLetterProducer implements DeadLetterTopics {
                 .add(new ProduceRequestData.TopicProduceData()
                         .setTopicId(request.topicId())
                         .setPartitionData(List.of(partition)));
-        ConnectionState connection = new ConnectionState(0, ReplicationApis.LISTENER, LOCAL, Principal.ANONYMOUS);
+        ConnectionState connection =
+                new ConnectionState(metadata.runtime(), 0, ReplicationApis.LISTENER, LOCAL, Principal.ANONYMOUS);
         AppendSink sink = new AppendSink(new CompletableFuture<>());
         RequestContext context =
                 new RequestContext(connection, ApiKeys.PRODUCE.id, PRODUCE_VERSION, "dead-letters", data, sink);

@@ -7,6 +7,7 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueDelivery.Delivery;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +52,7 @@ final class ShareRound {
     /** Limits the reservation of one visit, because clients request far more bytes than their records need. */
     private static final int MAX_VISIT_BYTES = 4 << 20;
 
+    private final NodeRuntime runtime;
     private final ShareServices services;
     private final ShareSession session;
     private final ShareRequest request;
@@ -59,7 +61,7 @@ final class ShareRound {
     private final ReadQuota quota;
     private final LockedRecords locked;
     private final int maxBytes;
-    private final long startNs = System.nanoTime();
+    private final long startNs;
 
     // The next round visits these partitions again, as well as those with records.
     private final Set<SessionPartition> failed = new LinkedHashSet<>();
@@ -79,6 +81,8 @@ final class ShareRound {
     private int unfinished = 1;
 
     ShareRound(ShareServices services, ShareSession session, ShareRequest request, FetchBudget budget) {
+        this.runtime = request.context().runtime();
+        this.startNs = runtime.nowNs();
         this.services = services;
         this.session = session;
         this.request = request;
@@ -146,7 +150,7 @@ final class ShareRound {
             onPartFinished();
             return;
         }
-        long elapsedNs = System.nanoTime() - startNs;
+        long elapsedNs = runtime.nowNs() - startNs;
         while ((!visited || elapsedNs < maxWaitNs + READING_WAIT_NS) && hasReady()) {
             List<SessionPartition> turn = session.ready().take();
             turn.removeIf(partition -> !admit(partition));

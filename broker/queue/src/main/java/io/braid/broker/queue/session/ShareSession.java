@@ -4,6 +4,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,9 +12,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.requests.ApiError;
 final class ShareSession implements TopicWaiter {
     private static final long SUBSCRIBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private final NodeRuntime runtime;
     private final ShareServices services;
     private final String group;
     private final String member;
@@ -52,11 +54,14 @@ final class ShareSession implements TopicWaiter {
     /** Whether a shard has ended a registration since the current visit started, so that its idle partitions may not wake the session. */
     private boolean unregistered;
 
-    private long subscribeAtNs = System.nanoTime();
-    private long lastDeliveryNs = System.nanoTime();
+    private long subscribeAtNs;
+    private long lastDeliveryNs;
     private boolean closed;
 
     ShareSession(ShareServices services, ShareRequest first, Runnable onClosed) {
+        this.runtime = first.context().runtime();
+        this.subscribeAtNs = runtime.nowNs();
+        this.lastDeliveryNs = runtime.nowNs();
         this.services = services;
         this.group = first.group();
         this.member = first.member();
@@ -198,7 +203,7 @@ final class ShareSession implements TopicWaiter {
             return error;
         }
         if (temporary) { // no state remains that could rotate the partitions between requests
-            Collections.shuffle(added, ThreadLocalRandom.current());
+            Collections.shuffle(added, new Random(runtime.fastRandom().nextLong()));
         }
 
         for (QueueId named : added) {
@@ -332,12 +337,12 @@ final class ShareSession implements TopicWaiter {
     void onRoundEnded(ShareRequest request, boolean delivered) {
         round = null;
         if (delivered) {
-            lastDeliveryNs = System.nanoTime();
+            lastDeliveryNs = runtime.nowNs();
         }
         if (temporary || request.closes()) {
             close();
-        } else if (!unsubscribed.isEmpty() && System.nanoTime() - subscribeAtNs >= 0) {
-            subscribeAtNs = System.nanoTime() + SUBSCRIBE_INTERVAL_NS;
+        } else if (!unsubscribed.isEmpty() && runtime.nowNs() - subscribeAtNs >= 0) {
+            subscribeAtNs = runtime.nowNs() + SUBSCRIBE_INTERVAL_NS;
             unsubscribed.removeIf(topicId -> subscribe(request.context().principal(), topicId));
         }
         if (!pending.isEmpty()) {

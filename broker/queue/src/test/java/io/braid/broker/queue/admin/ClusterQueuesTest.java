@@ -26,6 +26,7 @@ import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -161,6 +162,11 @@ class ClusterQueuesTest {
         @Override
         public ClusterImage image() {
             return image;
+        }
+
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
         }
 
         @Override

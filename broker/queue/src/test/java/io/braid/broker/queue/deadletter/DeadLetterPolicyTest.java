@@ -16,6 +16,7 @@ import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,11 @@ class DeadLetterPolicyTest {
     }
 
     private record FixedMetadata(ClusterImage image) implements MetadataSource {
+        @Override
+        public NodeRuntime runtime() {
+            return NodeRuntime.SYSTEM;
+        }
+
         @Override
         public CompletableFuture<CommandResult> submit(Command command) {
             throw new AssertionError("auto-creation is off by default");

@@ -1,4 +1,4 @@
-package io.braid.broker.shard;
+package io.braid.protocol.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

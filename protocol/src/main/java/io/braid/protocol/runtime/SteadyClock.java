@@ -1,4 +1,4 @@
-package io.braid.broker.shard;
+package io.braid.protocol.runtime;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -12,8 +12,6 @@ import java.util.function.LongSupplier;
  * the age of records.
  */
 public final class SteadyClock {
-    /** Shared by all threads, so that a deadline that one thread computes is valid on another. */
-    public static final SteadyClock SYSTEM = new SteadyClock(System::currentTimeMillis, System::nanoTime);
 
     /** Real nanoseconds per millisecond at 90% speed. */
     private static final long SLOW_MS_IN_NS = 1_111_111;
