@@ -15,6 +15,7 @@ import io.braid.log.salvage.LogSalvage;
 import io.braid.log.salvage.MissingRange;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -133,7 +134,13 @@ class LogSalvageTest {
         shard.store.delete(List.of(KEYS.segment(lost.name())));
         shard.leader.files.close();
 
-        try (LogSalvage salvage = new LogSalvage(shard.leader.files.path, shard.store, KEYS.clusterId(), 0)) {
+        try (LogSalvage salvage = new LogSalvage(
+                NodeRuntime.SYSTEM,
+                LogDirectory.SYSTEM_DRIVER,
+                shard.leader.files.path,
+                shard.store,
+                KEYS.clusterId(),
+                0)) {
             LogSalvage.Result result = salvage.replace(damaged);
             assertThat(result.missing()).isEmpty();
             result.state().catalog().save(shard.store, KEYS);
@@ -182,7 +189,13 @@ class LogSalvageTest {
     private List<MissingRange> salvage() throws IOException {
         shard.leader.replace();
         shard.commit();
-        try (LogSalvage salvage = new LogSalvage(root.resolve("salvage"), shard.store, KEYS.clusterId(), 0)) {
+        try (LogSalvage salvage = new LogSalvage(
+                NodeRuntime.SYSTEM,
+                LogDirectory.SYSTEM_DRIVER,
+                root.resolve("salvage"),
+                shard.store,
+                KEYS.clusterId(),
+                0)) {
             try (LogSnapshot snapshot = shard.leader.log().snapshot();
                     SnapshotInstall install = salvage.scratch().install(0, snapshot.manifest())) {
                 SnapshotCopy.all(snapshot, install);

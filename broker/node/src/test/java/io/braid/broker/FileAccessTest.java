@@ -6,6 +6,11 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.braid.log.LogDirectory;
+import io.braid.log.config.LogConfig;
+import io.braid.log.config.LogListener;
+import io.braid.log.disk.SegmentStore;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Checks that a node reaches its data only through the file system and the driver of its {@link NodePlatform}. */
@@ -48,4 +53,13 @@ class FileAccessTest {
                     DescribedPredicate.describe("the target bypasses the node's file system", access -> REAL_FILES
                             .matcher(access.getTargetOwner().getName() + "." + access.getName())
                             .matches()));
+
+    @ArchTest
+    static final ArchRule logDirectoriesAreOpenedWithTheDriverOfTheNode = noClasses()
+            .that()
+            .doNotBelongToAnyOf(LogDirectory.class)
+            .should()
+            .callMethod(LogDirectory.class, "open", Path.class, LogConfig.class, LogListener.class)
+            .orShould()
+            .callMethod(LogDirectory.class, "open", Path.class, LogConfig.class, LogListener.class, SegmentStore.class);
 }

@@ -8,7 +8,9 @@ import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.DamagedObject;
 import io.braid.log.remote.ObjectName;
@@ -17,6 +19,7 @@ import io.braid.log.remote.RemoteStorage;
 import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.table.TableReader;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +42,20 @@ public final class LogSalvage implements AutoCloseable {
     private final LogDirectory scratch;
 
     /** @param target a store that has the intact objects under the cluster id, and receives the replacements */
-    public LogSalvage(Path directory, ObjectStore target, String clusterId, int shard) throws IOException {
+    public LogSalvage(
+            NodeRuntime runtime, DiskDriver disk, Path directory, ObjectStore target, String clusterId, int shard)
+            throws IOException {
         this.shard = shard;
         this.remote = new RemoteStorage(
                 target, RemoteSettings.DEFAULTS, () -> directory.resolve("cache"), () -> clusterId, () -> 0);
         try {
-            this.scratch = LogDirectory.open(directory, LogConfig.defaults().withRemote(remote), LogListener.NONE);
+            this.scratch = LogDirectory.open(
+                    directory,
+                    LogConfig.defaults().withRemote(remote),
+                    LogListener.NONE,
+                    SegmentStore.LOCAL,
+                    runtime,
+                    disk);
         } catch (LogDirectoryException e) {
             throw new IOException(e.getMessage(), e);
         }

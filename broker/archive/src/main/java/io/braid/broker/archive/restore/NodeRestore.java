@@ -129,7 +129,7 @@ public record NodeRestore(
         ArchiveCopy archive = new ArchiveCopy(source.store(), target, plan, directories.scratch(), advance);
         for (int i = 0; i < shards.size(); i++) {
             ShardBackup shard = shards.get(i);
-            new ReplicaRestore(archive, image, shard, directories.log(i))
+            new ReplicaRestore(runtime, disk, archive, image, shard, directories.log(i))
                     .run(options.partial())
                     .forEach(options.missing());
             advance.accept(shard.storedBytes() - shard.archivedBytes());

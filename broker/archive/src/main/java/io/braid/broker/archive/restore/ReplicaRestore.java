@@ -8,12 +8,14 @@ import io.braid.image.ClusterImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.Catalog;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.remote.DamagedObject;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.salvage.LogSalvage;
 import io.braid.log.salvage.MissingRange;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +25,13 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /** Restores one replica and its archive. Blocks. */
-record ReplicaRestore(ArchiveCopy archive, ClusterImage image, ShardBackup shard, LogDirectory directory) {
+record ReplicaRestore(
+        NodeRuntime runtime,
+        DiskDriver disk,
+        ArchiveCopy archive,
+        ClusterImage image,
+        ShardBackup shard,
+        LogDirectory directory) {
     /** Returns a line for each range of missing offsets, which only a partial restore accepts. */
     List<String> run(boolean partial) throws IOException {
         Damage damage = new Damage(archive.source(), point());
@@ -69,6 +77,8 @@ record ReplicaRestore(ArchiveCopy archive, ClusterImage image, ShardBackup shard
             boolean hasSnapshot, Optional<Catalog> catalog, Map<ObjectName, DamagedObject> damaged, Damage damage)
             throws IOException {
         try (LogSalvage salvage = new LogSalvage(
+                runtime,
+                disk,
                 archive.scratch().resolve("salvage.log"),
                 archive.target(),
                 archive.plan().clusterId(),
