@@ -54,6 +54,7 @@
     <junit.version>5.13.4</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <kerby.version>2.1.2</kerby.version>
+    <asm.version>9.8</asm.version>
     <logback.version>1.5.32</logback.version>
     <micrometer.version>1.16.6</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
@@ -115,6 +116,8 @@
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
+      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- The exclusion keeps out the native libraries for all other platforms. -->
       <dependency>

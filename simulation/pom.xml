@@ -22,6 +22,10 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-controller-quorum</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-core</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- Only for rendering charts. -->

@@ -32,7 +32,7 @@ public final class SeededRandom implements RandomGenerator {
         return from >= to ? from : random.nextLong(from, to + 1);
     }
 
-    boolean percent(int percent) {
+    public boolean percent(int percent) {
         return percent > 0 && random.nextInt(100) < percent;
     }
 

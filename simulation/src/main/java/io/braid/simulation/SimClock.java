@@ -35,12 +35,10 @@ public final class SimClock implements NodeClock {
     }
 
     /** Steps the wall clock. The monotonic clock and timers are not affected. */
-    void wallError(long ms) {
+    public void wallError(long ms) {
         wallErrorMs = ms;
     }
 
     /** Converts a duration on this clock to microseconds of simulated time. */
-    long toTrueUs(long ms) {
-        return (long) (ms * 1000 / rate);
-    }
+    public long toTrueUs(long ns) { return (long) (ns / rate / 1000); }
 }

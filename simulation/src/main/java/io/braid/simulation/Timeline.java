@@ -31,7 +31,7 @@ public final class Timeline {
     }
 
     /** Like {@link #after}, but skips the task if {@code over} is true by then, e.g. to cancel a timeout. */
-    void afterUnless(long delayUs, BooleanSupplier over, Runnable task) {
+    public void afterUnless(long delayUs, BooleanSupplier over, Runnable task) {
         events.add(new Event(nowUs + Math.max(0, delayUs), added++, over, task));
     }
 

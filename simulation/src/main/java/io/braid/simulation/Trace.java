@@ -15,7 +15,7 @@ public final class Trace {
     }
 
     /** Whether tracing is enabled. Check this before building an expensive line. */
-    boolean on() {
+    public boolean on() {
         return lines != null;
     }
 

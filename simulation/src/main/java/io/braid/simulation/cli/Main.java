@@ -1,22 +1,22 @@
 package io.braid.simulation.cli;
 
-import io.braid.simulation.Bug;
-import io.braid.simulation.Feature;
-import io.braid.simulation.Simulation;
+import io.braid.simulation.Outcome;
 import io.braid.simulation.log.LogSimulation;
+import io.braid.simulation.run.Bugs;
+import io.braid.simulation.run.Feature;
+import io.braid.simulation.run.Plan;
+import io.braid.simulation.run.Shrinker;
+import io.braid.simulation.run.Simulator;
 import io.braid.simulation.scale.ScaleCommand;
-import java.io.PrintWriter;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,10 +29,11 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description =
-                "Simulates a cluster under faults, deterministically and in one thread, and checks all invariants.",
+                "Runs real nodes and clients under simulated faults, deterministically, and checks all invariants.",
         subcommands = ScaleCommand.class)
 public final class Main implements Callable<Integer> {
     private static final int SHOWN = 10;
+private static final int PROGRESS_RUNS = 25;
 
     @Option(
             names = "--seed",
@@ -50,8 +51,8 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--steps",
             paramLabel = "M",
-            description = "Number of events during fault injection (default: " + Simulation.DEFAULT_STEPS + ", or "
-                    + LogSimulation.DEFAULT_STEPS + " with --log).")
+            description = "Length of the fault injection, in steps of " + Plan.STEP_MS + " ms (default: " + Plan.DEFAULT_STEPS + ", or "
+                    + LogSimulation.DEFAULT_STEPS + " operations with --log).")
     private Integer steps;
 
     @Option(names = "--log", description = "Simulates the shared log on faulty disks instead of a cluster.")
@@ -69,14 +70,29 @@ public final class Main implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "all",
-            description = "Runs only these features, or 'none'; 'list' prints their names (default: ${DEFAULT-VALUE}).")
+            description = "Runs only these features, 'none', or 'some' that the seed selects; 'list' prints their names (default: ${DEFAULT-VALUE}).")
     private List<String> featureNames;
 
     @Option(names = "--trace", description = "Prints a trace of events. Applies only to a single seed.")
     private boolean trace;
 
+    @Option(names = "--only", paramLabel = "MS", split = ",", description = "Runs only the faults and changes that are due at these times.")
+    private List<Integer> only;
+
+    @Option(names = "--shrink", paramLabel = "RUNS", defaultValue = "60", description = "Number of runs for shortening the first failure, unless tracing (default: ${DEFAULT-VALUE}).")
+    private int shrinkRuns;
+
+    @Option(names = "--minutes", paramLabel = "M", description = "Starts no further seed after this time.")
+    private Integer minutes;
+
     @Spec
     private CommandSpec spec;
+
+    private final Map<String, Long> tally = new TreeMap<>();
+    private long runs;
+    private long failures;
+    private long events;
+    private long simulatedMs;
 
     private Main() {}
 
@@ -89,104 +105,84 @@ public final class Main implements Callable<Integer> {
     /** Returns 0 if all invariants held, otherwise 1. */
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
         if (bug.equals("list")) {
-            for (Bug each : Bug.values()) {
-                out.printf("%-30s %s%n", each.option(), each.description());
-            }
+            Bugs.all().forEach(each -> print(String.format("%-30s %s", each.name(), each.description())));
             return 0;
         }
         if (featureNames.contains("list")) {
-            Feature.all().forEach(each -> out.println(each.option()));
+            Arrays.stream(Feature.values()).forEach(each -> print(each.option()));
             return 0;
         }
-        Bug planted = Arrays.stream(Bug.values())
-                .filter(each -> each.option().equals(bug))
-                .findFirst()
-                .orElseThrow(() -> new CommandLine.ParameterException(
-                        spec.commandLine(), "unknown bug '" + bug + "'; use --bug list to see the names"));
-        if (log && (planted != Bug.NONE || !featureNames.equals(List.of("all")))) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--bug and --features apply only to clusters; remove them or --log");
+        plan(seed); // Rejects unknown names.
+        if (log && (!bug.equals("none") || only != null || !featureNames.equals(List.of("all")))) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--bug, --features and --only apply only to clusters; remove them or --log");
         }
-        return seeds == null ? one(planted, out) : many(planted, out);
+        return seeds == null ? one() : many();
     }
 
-    private Simulation.Outcome run(long runSeed, Set<Feature> features, Bug planted, Consumer<String> lines) {
-        return log
-                ? new LogSimulation(runSeed, steps == null ? LogSimulation.DEFAULT_STEPS : steps, lines).run()
-                : new Simulation(runSeed, steps == null ? Simulation.DEFAULT_STEPS : steps, features, planted, lines)
-                        .run();
-    }
-
-    private Set<Feature> features() {
-        Set<Feature> features = EnumSet.noneOf(Feature.class);
-        for (String name : featureNames) {
-            List<Feature> named = Feature.all().stream()
-                    .filter(each -> name.equals("all") || each.option().equals(name))
-                    .toList();
-            if (named.isEmpty() && !name.equals("none")) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), "unknown feature '" + name + "'; use --features list to see the names");
-            }
-            features.addAll(named);
-        }
-        return features;
-    }
-
-    private int one(Bug planted, PrintWriter out) {
-        Simulation.Outcome outcome = run(seed, features(), planted, trace ? line -> print(out, line) : null);
-        print(out, outcome.describe());
-        if (outcome.violation() != null && trace) {
-            outcome.violation().printStackTrace(out);
-        }
-        out.flush();
-        return outcome.violation() == null ? 0 : 1;
-    }
-
-    private static void print(PrintWriter out, String line) {
-        out.println(line);
-    }
-
-    private int many(Bug planted, PrintWriter out) {
-        String[] ends = seeds.split("-", 2);
-        long from;
-        long to;
+    private Plan plan(long runSeed) {
         try {
-            from = Long.parseLong(ends[0]);
-            to = ends.length == 2 ? Long.parseLong(ends[1]) : from;
-        } catch (NumberFormatException e) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO", e);
+            return Plan.of(runSeed, String.join(",", featureNames), bug).withSteps(steps == null ? Plan.DEFAULT_STEPS : steps).withOnly(only);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        Set<Feature> features = features();
-        Map<String, Long> tally = new TreeMap<>();
-        AtomicLong events = new AtomicLong();
-        AtomicLong simulatedMs = new AtomicLong();
-        long started = System.nanoTime();
-        List<Simulation.Outcome> broken = LongStream.rangeClosed(from, to)
-                .parallel()
-                .mapToObj(each -> run(each, features, planted, null))
-                .peek(outcome -> {
-                    events.addAndGet(outcome.steps());
-                    simulatedMs.addAndGet(outcome.simulatedMs());
-                    synchronized (tally) {
-                        outcome.tally().forEach((description, times) -> tally.merge(description, times, Long::sum));
-                    }
-                })
-                .filter(outcome -> outcome.violation() != null)
-                .collect(Collectors.toList());
-        broken.forEach(outcome -> tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum));
-        broken.stream().limit(SHOWN).forEach(outcome -> print(out, outcome.describe()));
-        out.printf(
-                "%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s%n",
-                to - from + 1,
-                broken.size(),
-                events.get(),
-                simulatedMs.get() / 3_600_000.0,
-                (System.nanoTime() - started) / 1e9);
-        tally.forEach((description, times) -> out.printf("  %-32s %d%n", description, times));
-        out.flush();
-        return broken.isEmpty() ? 0 : 1;
     }
+
+    private Outcome run(Simulator simulator, long runSeed, Consumer<String> lines) {
+        return log ? new LogSimulation(runSeed, steps == null ? LogSimulation.DEFAULT_STEPS : steps, lines).run() : simulator.run(plan(runSeed), lines);
+    }
+
+    private int one() {
+        try (Simulator simulator = new Simulator()) {
+            Outcome outcome = run(simulator, seed, trace ? this::print : null);
+            print(outcome.describe());
+            if (outcome.violation() == null) { return 0; }
+            if (trace) { outcome.violation().printStackTrace(spec.commandLine().getOut()); } else { shrink(simulator, outcome); }
+            return 1;
+        }
+    }
+
+    private int many() {
+        if (!seeds.matches("\\d{1,18}(-\\d{1,18})?")) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO");
+        }
+        String[] ends = seeds.split("-", 2);
+        AtomicLong next = new AtomicLong(Long.parseLong(ends[0]));
+        long last = Long.parseLong(ends[ends.length - 1]);
+        long started = System.nanoTime();
+        long limitNs = minutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toNanos(minutes);
+        IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel().forEach(processor -> {
+            try (Simulator simulator = new Simulator()) {
+                for (long each; System.nanoTime() - started < limitNs && (each = next.getAndIncrement()) <= last; ) {
+                    Outcome outcome = run(simulator, each, null);
+                    if (report(outcome)) { shrink(simulator, outcome); }
+                }
+            }
+        });
+        print(String.format("%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s", runs, failures, events, simulatedMs / 3_600_000.0, (System.nanoTime() - started) / 1e9));
+        tally.forEach((description, times) -> print(String.format("  %-32s %d", description, times)));
+        return failures == 0 ? 0 : 1;
+    }
+
+    /** Counts an outcome, and returns whether it is the first failure. */
+    private synchronized boolean report(Outcome outcome) {
+        events += outcome.steps();
+        simulatedMs += outcome.simulatedMs();
+        outcome.tally().forEach((description, times) -> tally.merge(description, times, Long::sum));
+        if (++runs % PROGRESS_RUNS == 0) { spec.commandLine().getErr().println(runs + " seeds so far"); }
+        if (outcome.violation() == null) { return false; }
+        if (tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum) <= SHOWN) { print(outcome.describe()); }
+        return ++failures == 1;
+    }
+
+    private void shrink(Simulator simulator, Outcome failure) {
+        if (!log && shrinkRuns > 0) {
+            print("shortening seed " + failure.seed() + " in up to " + shrinkRuns + " runs");
+            Outcome shortest = Shrinker.shrink(simulator::run, plan(failure.seed()), failure, shrinkRuns);
+            print("shortest reproduction of " + shortest.describe());
+            shortest.actions().forEach((ms, action) -> print("  at " + ms + " ms: " + action));
+        }
+    }
+
+    private void print(String line) { spec.commandLine().getOut().println(line); }
 }

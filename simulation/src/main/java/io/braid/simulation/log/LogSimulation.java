@@ -7,8 +7,8 @@ import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.TopicCompaction;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.simulation.Outcome;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.Simulation;
 import io.braid.simulation.Tally;
 import io.braid.simulation.Timeline;
 import io.braid.simulation.Trace;
@@ -16,6 +16,7 @@ import io.braid.simulation.Violation;
 import io.braid.simulation.log.History.PartitionId;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -63,7 +64,7 @@ public final class LogSimulation {
     }
 
     /** Runs the simulation on the calling thread. */
-    public Simulation.Outcome run() {
+    public Outcome run() {
         Timeline timeline = run.timeline();
         Violation violation = null;
         try {
@@ -78,14 +79,14 @@ public final class LogSimulation {
             violation = new Violation("nothing throws", e.toString());
             violation.initCause(e);
         }
-        return new Simulation.Outcome(
+        return new Outcome(
                 run.seed(),
                 violation,
                 timeline.steps(),
                 timeline.nowUs() / 1000,
                 timeline.fingerprint(),
                 "bin/braid simulate --log --seed " + run.seed() + " --steps " + steps + " --trace",
-                run.tally().counts());
+                run.tally().counts(), Map.of());
     }
 
     private void act(LogProcess process) {

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -27,8 +28,7 @@ import java.util.random.RandomGenerator;
  * may not commit. Members apply entries at different times. A cluster that is restored from a backup needs a new group.
  *
  * <p>Thread-safe. The group has no thread, and advances when a member polls it. Code that holds its lock never blocks,
- * wakes a thread or calls into a node, so the simulator has no occasion to pause or kill a member there. All members
- * must share one monotonic clock.
+ * wakes a thread or calls into a node, so the simulator has no occasion to pause or kill a member there.
  */
 public final class ModelGroup implements RaftMember.Factory {
     private static final long US = 1_000;
@@ -58,7 +58,7 @@ public final class ModelGroup implements RaftMember.Factory {
 
     private record Pending(RaftEntry entry, long commitAtNs) {}
 
-    private final RandomGenerator random;
+    private final RandomGenerator random; private final LongSupplier clockNs;
     private final BiPredicate<Integer, Integer> reaches;
     private final Map<Integer, MemberState> members = new TreeMap<>();
     private final NavigableMap<Long, RaftEntry> committed = new TreeMap<>();
@@ -77,12 +77,12 @@ public final class ModelGroup implements RaftMember.Factory {
     private MemberState leader;
 
     /**
-     * Creates a group. It calls both arguments under its lock, so they must not block.
+     * Creates a group. It calls its arguments under its lock, so they must not block.
      *
      * @param reaches whether messages from the first node id arrive at the second; false while either node is dead
      */
-    public ModelGroup(RandomGenerator random, BiPredicate<Integer, Integer> reaches) {
-        this.random = random;
+    public ModelGroup(RandomGenerator random, LongSupplier clockNs, BiPredicate<Integer, Integer> reaches) {
+        this.random = random; this.clockNs = clockNs;
         this.reaches = reaches;
     }
 
@@ -99,7 +99,7 @@ public final class ModelGroup implements RaftMember.Factory {
 
     /** Forces an election although the leader may be healthy. */
     public void forceElection() {
-        long nowNs = System.nanoTime();
+        long nowNs = nowNs();
         synchronized (this) {
             depose(nowNs);
             electionAtNs = OptionalLong.of(nowNs);
@@ -377,4 +377,6 @@ public final class ModelGroup implements RaftMember.Factory {
     private boolean oneIn(int count) {
         return random.nextInt(count) == 0;
     }
+
+long nowNs() { return clockNs.getAsLong(); }
 }

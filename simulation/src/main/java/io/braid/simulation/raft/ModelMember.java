@@ -43,17 +43,17 @@ final class ModelMember implements RaftMember {
     /** The requests that this member accepted after it was deposed. They fail when it steps down. */
     private final List<Request> lost = new ArrayList<>();
 
-    private long spaceCheckedNs = System.nanoTime();
+    private long spaceCheckedNs;
     private volatile boolean closed;
 
     private ModelMember(ModelGroup group, QuorumConfig config, MetadataReplica replica, MetadataSpace space)
             throws IOException {
-        this.group = group;
+        this.group = group; this.spaceCheckedNs = group.nowNs();
         this.replica = replica;
         this.space = space;
         Thread thread = new Thread(this::run, "braid-raft-" + config.self().nodeId());
         thread.setDaemon(true);
-        this.state = new MemberState(config, thread, Snapshot.restored(config.directory()), System.nanoTime());
+        this.state = new MemberState(config, thread, Snapshot.restored(config.directory()), group.nowNs());
     }
 
     /** Starts a member. The group keeps its log and snapshots; the directory only shows that it has started before. */
@@ -62,7 +62,7 @@ final class ModelMember implements RaftMember {
         boolean formatted = RaftDirectory.formatted(config.directory());
         RaftDirectory.format(config.directory(), 0);
         ModelMember member = new ModelMember(group, config, replica, space);
-        Snapshot snapshot = group.join(member.state, formatted, System.nanoTime());
+        Snapshot snapshot = group.join(member.state, formatted, group.nowNs());
         if (snapshot.index() >= 0) {
             member.install(snapshot);
         }
@@ -83,7 +83,7 @@ final class ModelMember implements RaftMember {
     @Override
     public CompletableFuture<Boolean> setVoters(List<Voter> voters) {
         return confirm(request -> {
-            if (group.canChangeVoters(state, voters, System.nanoTime())) {
+            if (group.canChangeVoters(state, voters, group.nowNs())) {
                 propose(new RaftEntry.Configuration(voters), request);
             } else {
                 request.reject().run();
@@ -94,7 +94,7 @@ final class ModelMember implements RaftMember {
     @Override
     public CompletableFuture<Boolean> handOver(Voter to) {
         return confirm(request -> {
-            if (group.handOver(state, to, System.nanoTime())) {
+            if (group.handOver(state, to, group.nowNs())) {
                 poll(); // steps down
                 request.onApplied().accept(Optional.empty());
             } else {
@@ -118,7 +118,7 @@ final class ModelMember implements RaftMember {
     }
 
     private void propose(RaftEntry entry, Request request) {
-        group.append(state, entry, System.nanoTime())
+        group.append(state, entry, group.nowNs())
                 .ifPresentOrElse(index -> appended.put(index, request), () -> lost.add(request));
     }
 
@@ -129,14 +129,14 @@ final class ModelMember implements RaftMember {
                 startRequests();
                 long nextPollNs = poll();
                 if (inbox.isEmpty()) {
-                    LockSupport.parkNanos(nextPollNs - System.nanoTime());
+                    LockSupport.parkNanos(nextPollNs - group.nowNs());
                 }
             }
         } catch (RuntimeException e) {
             replica.onFatal("the modeled Raft member failed: " + e.getMessage(), e);
         }
         closed = true;
-        group.leave(state, System.nanoTime());
+        group.leave(state, group.nowNs());
         stepDown();
         inbox.forEach(request -> request.reject().run());
     }
@@ -153,7 +153,7 @@ final class ModelMember implements RaftMember {
 
     /** Runs one step, and returns the time of the next. */
     private long poll() {
-        ModelGroup.Step step = group.poll(state, System.nanoTime());
+        ModelGroup.Step step = group.poll(state, group.nowNs());
         step.wake().forEach(LockSupport::unpark);
         if (replica.leads() && !step.leads()) {
             stepDown(); // first, because the next leader reuses the indexes of lost entries
@@ -200,7 +200,7 @@ final class ModelMember implements RaftMember {
     }
 
     private void checkSpace() {
-        long nowNs = System.nanoTime();
+        long nowNs = group.nowNs();
         if (nowNs - spaceCheckedNs >= SPACE_CHECK_NS) {
             spaceCheckedNs = nowNs;
             try {
@@ -213,7 +213,7 @@ final class ModelMember implements RaftMember {
 
     @Override
     public QuorumInfo info() {
-        return group.info(state, System.nanoTime());
+        return group.info(state, group.nowNs());
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.braid.simulation.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.simulation.Simulation;
+import io.braid.simulation.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogSimulationTest {
     private static final int SEEDS = 30;
 
-    private static Simulation.Outcome run(long seed) {
+    private static Outcome run(long seed) {
         return new LogSimulation(seed, LogSimulation.DEFAULT_STEPS, null).run();
     }
 
     @Test
     void invariantsHoldUnderEveryKindOfFault() {
         Set<String> reached = new HashSet<>();
-        for (Simulation.Outcome outcome : LongStream.range(0, SEEDS)
+        for (Outcome outcome : LongStream.range(0, SEEDS)
                 .parallel()
                 .mapToObj(LogSimulationTest::run)
                 .toList()) {

@@ -23,7 +23,7 @@ class ModelGroupTest {
     @Test
     void leaderThatReceivesNothingIsReplacedAndLosesItsLaterProposals() throws Exception {
         AtomicInteger unreachable = new AtomicInteger(-1);
-        ModelGroup group = new ModelGroup(new Random(1), (from, to) -> to != unreachable.get());
+        ModelGroup group = new ModelGroup(new Random(1), System::nanoTime, (from, to) -> to != unreachable.get());
         List<Voter> voters = List.of(TestMembers.voter(1), TestMembers.voter(2), TestMembers.voter(3));
         try (TestMembers members = new TestMembers(group, root)) {
             for (Voter voter : voters) {

@@ -28,7 +28,7 @@ class RaftMemberContractTest {
     static List<Named<RaftMember.Factory>> implementations() {
         return List.of(
                 Named.of("Ratis", RaftMember.RATIS),
-                Named.of("model", new ModelGroup(new Random(1), (from, to) -> true)));
+                Named.of("model", new ModelGroup(new Random(1), System::nanoTime, (from, to) -> true)));
     }
 
     @ParameterizedTest

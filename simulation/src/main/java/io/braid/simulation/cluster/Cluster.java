@@ -1,0 +1,107 @@
+package io.braid.simulation.cluster;
+
+import io.braid.image.ClusterImage;
+import io.braid.log.store.ObjectStore;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.Ledger;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.raft.ModelGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/** The machines of one cluster. Workloads change its public fields before it starts. */
+public final class Cluster {
+    static final int VOTERS = 3;
+
+    public final World world;
+    public final String name;
+    public final Ledger ledger;
+    public final List<Machine> machines = new ArrayList<>();
+    public final ModelGroup quorum;
+    /** The settings of every node. In a value, {@code {ip}} stands for the node's address. */
+    public final Map<String, String> settings = new TreeMap<>();
+    /** Opens a node's connection to the object store, if the settings name one. */
+    public Function<Machine, ObjectStore> stores = machine -> { throw new IllegalStateException("the cluster has no object store"); };
+
+    private Admin admin;
+    private ClusterImage image;
+
+    /** Creates brokers 1 to {@code size}, of which the first three are also controllers. */
+    public Cluster(World world, String name, int size) {
+        this.world = world;
+        this.name = name;
+        ledger = new Ledger(world.kernel::fail, world.timeline);
+        SeededRandom random = world.random(name);
+        quorum = new ModelGroup(random.split(), () -> world.timeline.nowUs() * 1000, (from, to) -> machine(from).reaches(machine(to)));
+        for (int id = 1; id <= size; id++) { machines.add(new Machine(this, id, random.split())); }
+        // Small sizes and intervals make a short run roll, merge, checkpoint and evict.
+        set("""
+            log.dirs=/data listeners=PLAINTEXT://{ip}:9092 controller.listener={ip}:9093 raft.listener={ip}:9094
+            inter.broker.listener={ip}:9095 admin.listener={ip}:9644 log.segment.bytes=1048576 log.roll.ms=10000
+            log.min.free.bytes=262144 log.flush.interval.ms=1000 log.retention.check.interval.ms=2000
+            log.cleaner.backoff.ms=2000 log.cleaner.dedupe.buffer.size=1048576 log.rewrite.interval.ms=1000
+            log.rewrite.sort.after.ms=5000 log.rewrite.max.dead.age.ms=5000 log.rewrite.min.dead.ratio=0.2
+            log.rewrite.merge.segments=2 shards.per.pool=3 num.io.threads=2 offsets.topic.num.partitions=2
+            transaction.state.log.num.partitions=2 replica.fetch.max.bytes=65536""");
+        set("state.cache.bytes=" + random.pick(List.of(16 << 10, 1 << 20)));
+        set("shard.threads=" + random.between(1, 2) + " num.network.threads=" + random.between(1, 2));
+        set("controller.quorum.voters=" + machines.stream().limit(VOTERS).map(voter -> voter.id + "@" + voter.host.ip() + ":9093:9094").collect(Collectors.joining(",")));
+    }
+
+    /** Adds settings, given as {@code key=value} and separated by white space. */
+    public void set(String pairs) {
+        for (String pair : pairs.strip().split("\\s+", -1)) {
+            settings.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
+        }
+    }
+
+    /** Starts all machines, and waits until they serve. */
+    public void start() throws Exception {
+        machines.forEach(Machine::start);
+        awaitServing();
+        admin = Admin.create(clientSettings("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000));
+    }
+
+    public void awaitServing() throws Exception {
+        world.awaitNone(() -> machines.stream().filter(machine -> !machine.isServing()).map(machine -> machine + " to serve").toList());
+    }
+
+    public Machine machine(int id) { return machines.get(id - 1); }
+
+    /** Returns the machine of the calling thread, for use in probes. It is empty for other clusters and clients. */
+    public Optional<Machine> caller() { return machines.stream().filter(machine -> machine.process() == SimProcess.current()).findFirst(); }
+
+    public String bootstrap() { return machines.stream().map(machine -> machine.host.ip() + ":9092").collect(Collectors.joining(",")); }
+
+    /** Returns the settings of a kafka-clients client: its defaults, and the given keys and values. */
+    public Map<String, Object> clientSettings(Object... keysAndValues) {
+        Map<String, Object> all = new TreeMap<>(Map.of("bootstrap.servers", bootstrap(), "metric.reporters", ""));
+        for (int i = 0; i < keysAndValues.length; i += 2) { all.put((String) keysAndValues[i], keysAndValues[i + 1]); }
+        return all;
+    }
+
+    /** Returns the operator's client, for the methods and actions of workloads. */
+    public Admin admin() { return admin; }
+
+    /** Returns the newest metadata that any broker has applied. */
+    public ClusterImage image() {
+        for (Machine machine : machines) {
+            if (machine.isServing() && (image == null || machine.image().version() > image.version())) { image = machine.image(); }
+        }
+        return image;
+    }
+
+    /** Creates a topic that the writers and readers of all features use. */
+    public TopicHistory createSharedTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
+        admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs))).all().get();
+        return ledger.share(ledger.add(topic, partitions));
+    }
+}

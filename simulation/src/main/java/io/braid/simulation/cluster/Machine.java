@@ -1,0 +1,113 @@
+package io.braid.simulation.cluster;
+
+import io.braid.broker.BraidNode;
+import io.braid.broker.NodePlatform;
+import io.braid.broker.NodeStartException;
+import io.braid.broker.config.ConfigException;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.image.ClusterImage;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.SimClock;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.disk.SimDisk;
+import io.braid.simulation.disk.SimDriver;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.net.Host;
+import java.nio.file.FileSystem;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A host with a clock and a disk, which runs a shipped node and restarts it after a fatal error, like a service manager. */
+public final class Machine {
+    private static final long RESTART_US = 2_000_000;
+
+    public final int id;
+    public final Host host;
+    public final SimClock clock;
+    public final SimDisk disk;
+    private final Cluster cluster;
+    private final World world;
+    private SimProcess process;
+    private BraidNode node;
+    private int boots;
+
+    Machine(Cluster cluster, int id, SeededRandom random) {
+        this.cluster = cluster;
+        this.id = id;
+        world = cluster.world;
+        host = world.network.newHost();
+        clock = new SimClock(world.timeline, random.below(1_000_000_000), random.between(980, 1020) / 1000.0);
+        disk = new SimDisk(random, change -> {});
+        disk.onKilled(this::exit);
+    }
+
+    /** Starts the node unless it is running, and does not wait for it. */
+    public void start() {
+        if (isAlive()) { return; }
+        process = world.kernel.newProcess(toString(), clock);
+        host.attach(process);
+        FileSystem files = disk.mount().getFileSystem();
+        process.onKill(() -> { disk.kill(); node = null; });
+        process.start("main", () -> serve(files));
+    }
+
+    private void serve(FileSystem files) throws Exception {
+        NodePlatform platform = new NodePlatform(process.runtime(), files, new SimDriver(), "boot-" + boots, settings -> cluster.stores.apply(this),
+                logs -> logs.withSegmentBytes(128 << 10, 256 << 10).withCheckpointMinBytes(16 << 10), cluster.quorum);
+        Optional<String> failure;
+        try {
+            node = BraidNode.start(config(), platform);
+            world.log("serving");
+            failure = node.awaitStopped();
+        } catch (NodeStartException e) {
+            failure = Optional.of(e.getMessage());
+        }
+        if (failure.isPresent()) {
+            world.log("exits: " + failure.get());
+            world.tally.count("nodes exited with an error");
+            exit();
+        } else {
+            kill();
+        }
+    }
+
+    public NodeConfig config() throws ConfigException {
+        Map<String, String> settings = new TreeMap<>(Map.of("node.id", Integer.toString(id), "process.roles", id <= Cluster.VOTERS ? "broker,controller" : "broker"));
+        cluster.settings.forEach((key, value) -> settings.put(key, value.replace("{ip}", host.ip())));
+        return NodeConfig.parse(settings);
+    }
+
+    private void exit() { kill(); world.timeline.after(RESTART_US, this::start); }
+
+    /** Like SIGKILL. */
+    public void kill() { process.kill(); }
+
+    /** Like SIGTERM, and waits for the exit. A node that is still starting is killed. */
+    public void stop() throws Exception {
+        SimProcess stopping = process;
+        if (isServing()) { stopping.start("shutdown", node::close); node = null; } else { kill(); }
+        world.await(this + " to stop", () -> !stopping.isAlive());
+    }
+
+    /** Loses a part of the writes since the last fsync. Peers notice only silence. */
+    public void losePower() { host.powerOff(); kill(); disk.losePower(); boots++; }
+
+    /** Returns the current or last process. */
+    public SimProcess process() { return process; }
+
+    public boolean isAlive() { return process != null && process.isAlive(); }
+
+    public boolean isServing() { return node != null; }
+
+    /** Returns the node while it is serving, and otherwise null. */
+    public BraidNode node() { return node; }
+
+    /** Returns the metadata of a serving node. */
+    public ClusterImage image() { return Probes.read(node, "broker.metadata", MetadataSource.class).image(); }
+
+    boolean reaches(Machine other) { return isAlive() && other.isAlive() && world.network.reaches(host, other.host); }
+
+    @Override public String toString() { return cluster.name + "-" + id; }
+}

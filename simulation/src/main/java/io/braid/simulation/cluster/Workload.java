@@ -1,0 +1,21 @@
+package io.braid.simulation.cluster;
+
+import java.util.List;
+
+/** The load, changes and checks of one feature. Its constructor adds settings and probes, because no node runs yet. */
+public interface Workload {
+    /** Creates topics and starts clients. The cluster is up, and no fault has struck yet. */
+    default void start() throws Exception {}
+
+    /** Returns the faults or operator changes that the run draws from. */
+    default List<Action> actions() { return List.of(); }
+
+    /** Ends this workload's faults. The actions have returned, and the clients keep writing for a moment. */
+    default void heal() throws Exception {}
+
+    /** Waits for this workload's writers, which stop when {@link World#isWriting} becomes false. */
+    default void drain() throws Exception {}
+
+    /** Waits for the readers and checks the final state. */
+    default void verify() throws Exception {}
+}

@@ -1,0 +1,102 @@
+package io.braid.simulation.cluster;
+
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.SimClock;
+import io.braid.simulation.Tally;
+import io.braid.simulation.Timeline;
+import io.braid.simulation.Trace;
+import io.braid.simulation.Violation;
+import io.braid.simulation.kernel.Kernel;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.net.Network;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Everything that the clusters and clients of one run share. Only one thread runs at a time, so nothing needs a lock. */
+public final class World {
+    private static final long POLL_MS = 100;
+    private static final long PATIENCE_MS = 150_000;
+
+    public final Timeline timeline = new Timeline();
+    public final Tally tally = new Tally();
+    public final Kernel kernel;
+    public final Network network;
+    private final Trace trace;
+    private final long seed;
+    private final Set<String> features;
+    private boolean writing = true;
+
+    /** @param lines receives the trace; may be null */
+    public World(long seed, Set<String> features, Consumer<String> lines) {
+        this.seed = seed;
+        this.features = features;
+        trace = new Trace(timeline, lines);
+        kernel = new Kernel(timeline, random("kernel"), trace);
+        network = new Network(timeline, random("network"));
+    }
+
+    /** Returns a new generator that depends only on the seed and its purpose, and not on the other features. */
+    public SeededRandom random(String purpose) { return new SeededRandom(new SeededRandom(seed).nextLong() + purpose.hashCode()); }
+
+    /** Returns whether the run includes a feature, by its name on the command line. */
+    public boolean has(String feature) { return features.contains(feature); }
+
+    public boolean isWriting() { return writing; }
+
+    public void stopWriting() { writing = false; }
+
+    /** Returns the true time since the start, which no machine's clock shows. */
+    public long nowMs() { return timeline.nowUs() / 1000; }
+
+    /** Adds a line to the trace. */
+    public void log(String event) { if (trace.on() && SimProcess.isCallerAlive()) { trace.log("%s: %s", SimProcess.current().name(), event); } }
+
+    /** Ends the run unless an invariant holds. Unlike a thrown {@link Violation}, this also works in callbacks and probes. */
+    public void check(boolean holds, String invariant, Supplier<String> detail) {
+        if (!holds && SimProcess.isCallerAlive()) { kernel.fail(new Violation(invariant, detail.get())); }
+    }
+
+    /** Creates a process without threads on a new host. */
+    public SimProcess newProcess(String name) {
+        SimProcess process = kernel.newProcess(name, new SimClock(timeline, 0, 1));
+        network.newHost().attach(process);
+        return process;
+    }
+
+    /** Starts a client process, which dies when its task returns. A client object must stay in the process that created it. */
+    public SimProcess spawn(String name, SimProcess.Task task) {
+        SimProcess process = newProcess(name);
+        process.start(name, () -> { task.run(); process.kill(); });
+        return process;
+    }
+
+    /** Waits until {@code missing} describes nothing, and reports a liveness violation if that takes too long. */
+    public void awaitNone(Callable<List<String>> missing) throws Exception {
+        long deadlineMs = nowMs() + PATIENCE_MS;
+        for (List<String> left = missing.call(); !left.isEmpty(); left = missing.call()) {
+            if (nowMs() > deadlineMs) {
+                throw new Violation("liveness", "after " + PATIENCE_MS / 1000 + " s, still waiting for " + String.join("; ", left.subList(0, Math.min(5, left.size()))));
+            }
+            Thread.sleep(POLL_MS);
+        }
+    }
+
+    public void await(String description, Callable<Boolean> condition) throws Exception { awaitNone(() -> condition.call() ? List.of() : List.of(description)); }
+
+    /** Waits for a request, and returns false if it failed. It may still take effect in that case. */
+    public boolean succeeds(String description, Future<?> request) throws InterruptedException {
+        try {
+            request.get();
+            log(description + " succeeded");
+            return true;
+        } catch (ExecutionException e) {
+            log(description + " failed: " + e.getCause());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Faults of processes, machines, disks, clocks and the network. */
+package io.braid.simulation.faults;

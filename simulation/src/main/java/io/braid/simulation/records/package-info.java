@@ -1,0 +1,2 @@
+/** Producers and consumers of the shared topics. */
+package io.braid.simulation.records;

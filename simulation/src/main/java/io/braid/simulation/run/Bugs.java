@@ -1,0 +1,20 @@
+package io.braid.simulation.run;
+
+import io.braid.simulation.cluster.Bug;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The planted bugs of all features. */
+public final class Bugs {
+    private Bugs() {}
+
+    public static List<Bug> all() {
+        List<Bug> all = new ArrayList<>(List.of(Bug.NONE));
+        return all;
+    }
+
+    /** Returns a bug by name, or throws IllegalArgumentException. */
+    public static Bug named(String name) {
+        return all().stream().filter(bug -> bug.name().equals(name)).findFirst().orElseThrow(() -> new IllegalArgumentException("unknown bug '" + name + "'; use --bug list to see the names"));
+    }
+}

@@ -1,0 +1,39 @@
+package io.braid.simulation.run;
+
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.UncheckedIOException;
+
+/** The main class of a simulation JVM. It reads plans from its parent, and responds with trace lines and outcomes. */
+public final class Worker {
+    private Worker() {}
+
+    public static void main(String[] unused) throws Exception {
+        ObjectOutputStream out = new ObjectOutputStream(System.out);
+        out.flush();
+        System.setOut(System.err);
+        ProcessHandle.current().parent().ifPresent(parent -> { var unusedExit = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)); });
+        try (ObjectInputStream in = new ObjectInputStream(System.in)) {
+            while (in.readObject() instanceof Plan plan) {
+                Simulation simulation = new Simulation(plan, in.readBoolean() ? line -> send(out, line) : null);
+                send(out, simulation.run());
+                send(out, simulation.hasEnded());
+            }
+        } catch (Exception | Error e) {
+            e.printStackTrace();
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private static void send(ObjectOutputStream out, Object message) {
+        try {
+            out.writeObject(message);
+            out.reset();
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
