@@ -5,6 +5,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -89,12 +90,9 @@ final class ConfigDecisions {
         boolean begins = compacts(after)
                 && !compacts(topic.configs())
                 && !(topic.isMirrored() && MirrorDecisions.mayInheritCompaction(topic, image));
-        return topic.isView() || topic.internal() || !begins
+        return !topic.storesUserRecords() || !begins
                 ? Optional.empty()
-                : image.views().stream()
-                        .filter(view -> view.covers(topic.name()))
-                        .findFirst()
-                        .map(ConfigDecisions::compactionConflict);
+                : image.viewCovering(topic.name()).map(ConfigDecisions::compactionConflict);
     }
 
     /** Returns whether these topic-level configs enable compaction. */
@@ -103,8 +101,8 @@ final class ConfigDecisions {
     }
 
     /** Returns the error message for a compacted topic that a view would cover. */
-    static String compactionConflict(TopicImage view) {
-        return "the view " + view.name() + " covers topics that start with " + view.viewOf()
+    static String compactionConflict(ViewImage view) {
+        return "the view " + view.name() + " covers topics that start with " + view.prefix()
                 + ", and cannot include compacted topics";
     }
 

@@ -12,6 +12,7 @@ import io.braid.image.Relocation.Move;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.requests.ApiError;
 final class PartitionMoves {
     private final ClusterImage image;
     private final PoolAllocator pools;
-    private final List<TopicImage> views;
+    private final List<ViewImage> views;
     private final List<MetadataRecord> records = new ArrayList<>();
     private final Map<Uuid, TopicImage> changed = new LinkedHashMap<>();
 
@@ -250,13 +251,13 @@ final class PartitionMoves {
     }
 
     private void requireNoView(TopicImage topic) {
-        Optional<TopicImage> view = viewOf(topic);
+        Optional<ViewImage> view = viewOf(topic);
         if (view.isPresent()) {
             throw Errors.POLICY_VIOLATION.exception("view " + view.get().name() + " covers topic " + topic.name());
         }
     }
 
-    private Optional<TopicImage> viewOf(TopicImage topic) {
+    private Optional<ViewImage> viewOf(TopicImage topic) {
         return views.stream().filter(view -> view.covers(topic.name())).findFirst();
     }
 

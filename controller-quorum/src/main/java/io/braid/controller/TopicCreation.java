@@ -13,6 +13,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
 import io.braid.image.TopicMirror;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -48,7 +49,7 @@ final class TopicCreation {
     private final Map<String, String> namesTaken = new HashMap<>();
 
     /** All views, including those that this command created. */
-    private final List<TopicImage> views;
+    private final List<ViewImage> views;
 
     private TopicLimits limits;
     private final Set<Uuid> idsTaken = new HashSet<>();
@@ -176,9 +177,7 @@ final class TopicCreation {
             created = created.withRelocations(Relocations.NONE.with(
                     allocator.pinned().place(0, topic.assignment()), Relocations.NONE.nextStoredAs()));
         }
-        if (created.isView()) {
-            views.add(created);
-        }
+        created.asView().ifPresent(views::add);
         records.add(new MetadataRecord.TopicCreated(created));
         return new Item(Errors.NONE, "", topic.name(), topic.id(), topic.partitionCount(), factor);
     }
@@ -242,7 +241,7 @@ final class TopicCreation {
         Set<Integer> used = new HashSet<>(Set.of(defaultPool));
         Set<TopicImage> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (TopicImage shape : image.topicShapes(prefix)) {
-            if (seen.add(shape) && !shape.isView() && !shape.internal()) {
+            if (seen.add(shape) && shape.storesUserRecords()) {
                 used.addAll(shape.poolIds());
             }
         }

@@ -89,7 +89,8 @@ public final class UnusedShards {
         PinnedShards.in(image).forEach(shard -> unused.put(shard.id(), shard));
         if (!unused.isEmpty()) {
             image.relocatedTopics().forEach(topic -> topic.relocations().forEachShard(unused::remove));
-            image.views().forEach(view -> view.poolIds().forEach(pool -> unused.remove(ShardImage.id(pool, 0))));
+            image.views()
+                    .forEach(view -> view.topic().poolIds().forEach(pool -> unused.remove(ShardImage.id(pool, 0))));
         }
         return unused;
     }

@@ -118,7 +118,9 @@ final class ViewReplicas {
 
     private static Set<Integer> viewedPools(TopicImage topic, ClusterImage image) {
         Set<Integer> pools = new HashSet<>();
-        image.views().stream().filter(view -> view.covers(topic.name())).forEach(view -> pools.addAll(view.poolIds()));
+        image.views().stream()
+                .filter(view -> view.covers(topic.name()))
+                .forEach(view -> pools.addAll(view.topic().poolIds()));
         return pools;
     }
 
@@ -129,7 +131,7 @@ final class ViewReplicas {
         for (TopicImage topic : image.relocatedTopics()) {
             List<ShardImage> moved = new ArrayList<>();
             topic.relocations().forEach(each -> {
-                if (each.home().storedAs() != each.partition()) {
+                if (each.hasMoved()) {
                     ShardImage home = image.shardOf(topic, each.partition());
                     moved.add(home);
                     each.leftovers().stream()

@@ -11,6 +11,7 @@ import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,8 +29,8 @@ final class ViewShards {
     record Cover(int partitionCount, List<Placement> placements) {
         static final Cover NONE = new Cover(0, List.of());
 
-        static Cover of(TopicImage view) {
-            return new Cover(view.partitionCount(), view.placements());
+        static Cover of(ViewImage view) {
+            return new Cover(view.topic().partitionCount(), view.topic().placements());
         }
 
         /** Adds a partition for every shard of the pools that is not yet covered. */
@@ -72,16 +73,15 @@ final class ViewShards {
 
     /** Extends a decision with the partitions that views need for the shards that it creates and the partitions that it places. */
     static Decision follow(Decision decision, ClusterImage image) {
-        List<TopicImage> views = new ArrayList<>(image.views());
+        List<ViewImage> views = new ArrayList<>(image.views());
         Map<Integer, List<TopicImage>> placedByPool = new HashMap<>();
         boolean addsShards = false;
         for (MetadataRecord record : decision.records()) {
             addsShards |= addsShard(record, image);
             if (record instanceof TopicCreated created) {
                 TopicImage topic = created.topic();
-                if (topic.isView()) {
-                    views.add(topic);
-                } else if (areSelective(image) && !topic.internal()) {
+                topic.asView().ifPresent(views::add);
+                if (areSelective(image) && topic.storesUserRecords()) {
                     topic.poolIds().forEach(pool -> add(placedByPool, pool, topic));
                 }
             } else if (record instanceof MetadataRecord.RelocationsChanged moved) {
@@ -104,7 +104,7 @@ final class ViewShards {
         }
         ClusterImage then = image.apply(image.version(), decision.records());
         List<MetadataRecord> records = new ArrayList<>(decision.records());
-        for (TopicImage view : then.views()) {
+        for (ViewImage view : then.views()) {
             Cover all = Cover.of(view)
                     .with(then.pools().stream()
                             .filter(ViewShards::mayHold)
@@ -112,8 +112,8 @@ final class ViewShards {
                                     || covers(view, pool.id())
                                     || showsAny(view, placedByPool.getOrDefault(pool.id(), List.of())))
                             .toList());
-            if (all.partitionCount() > view.partitionCount()) {
-                records.add(new PartitionsAdded(view.id(), all.partitionCount(), all.placements()));
+            if (all.partitionCount() > view.topic().partitionCount()) {
+                records.add(new PartitionsAdded(view.topic().id(), all.partitionCount(), all.placements()));
             }
         }
         return new Decision(records, decision.result());
@@ -123,16 +123,16 @@ final class ViewShards {
         placedByPool.computeIfAbsent(pool, id -> new ArrayList<>()).add(topic);
     }
 
-    private static boolean lacksPool(TopicImage view, Map<Integer, List<TopicImage>> placedByPool) {
+    private static boolean lacksPool(ViewImage view, Map<Integer, List<TopicImage>> placedByPool) {
         return placedByPool.entrySet().stream()
                 .anyMatch(pool -> !covers(view, pool.getKey()) && showsAny(view, pool.getValue()));
     }
 
-    private static boolean covers(TopicImage view, int poolId) {
+    private static boolean covers(ViewImage view, int poolId) {
         return Cover.of(view).shardsOf(poolId) > 0;
     }
 
-    private static boolean showsAny(TopicImage view, List<TopicImage> topics) {
+    private static boolean showsAny(ViewImage view, List<TopicImage> topics) {
         return topics.stream().anyMatch(topic -> view.covers(topic.name()));
     }
 

@@ -431,8 +431,13 @@ public final class ClusterImage {
     }
 
     /** Returns the views in name order. */
-    public List<TopicImage> views() {
-        return views.stream().map(topics::get).toList();
+    public List<ViewImage> views() {
+        return views.stream().map(topics::get).map(ViewImage::new).toList();
+    }
+
+    /** Returns the first view in name order that covers a topic. */
+    public Optional<ViewImage> viewCovering(String topicName) {
+        return views().stream().filter(view -> view.covers(topicName)).findFirst();
     }
 
     /** Returns the topics that have exceptions to their placement, at a cost independent of the other topics. */

@@ -51,6 +51,16 @@ public record Relocation(
         return new Relocation(partition, new Location(shardId, partition), 0, 0, Optional.empty(), List.of());
     }
 
+    /** Returns whether a move has completed. A partition that was created with an assignment has an exception without one. */
+    public boolean hasMoved() {
+        return home.storedAs() != partition;
+    }
+
+    /** Returns the partition's leader epoch as clients see it, given the leader epoch of its home's shard. */
+    public int leaderEpoch(int shardEpoch) {
+        return shardEpoch + epochOffset;
+    }
+
     /** Returns whether a broker still has work to do. */
     public boolean isActive() {
         return move.isPresent() || !leftovers.isEmpty();
@@ -110,7 +120,7 @@ public record Relocation(
         Move done = move.orElseThrow();
         List<Leftover> all = new ArrayList<>(leftovers);
         all.add(new Leftover(home, endOffset > viewFrom ? viewFrom : Leftover.UNUSED));
-        int offset = Math.max(0, done.sourceEpoch() + epochOffset + 1 - targetEpoch);
+        int offset = Math.max(0, leaderEpoch(done.sourceEpoch()) + 1 - targetEpoch);
         return new Relocation(partition, done.target(), offset, endOffset, Optional.empty(), all);
     }
 

@@ -112,6 +112,18 @@ public final class Relocations {
         byPartition.difference(before.byPartition, action);
     }
 
+    /** Visits the exceptions of the partitions that have switched to another copy since an earlier state. */
+    public void forEachSwitched(Relocations before, Consumer<Relocation> action) {
+        difference(before, (was, now) -> {
+            if (now != null
+                    && (was == null
+                            ? now.hasMoved()
+                            : now.home().storedAs() != was.home().storedAs())) {
+                action.accept(now);
+            }
+        });
+    }
+
     /** Adds or replaces exceptions. */
     public Relocations with(List<Relocation> changed, int newNextStoredAs) {
         HashTrie.Edit<Integer, Relocation> partitions = byPartition.edit();

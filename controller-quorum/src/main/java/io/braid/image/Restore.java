@@ -52,11 +52,7 @@ public record Restore(
 
     /** Returns whether this restore may write to a partition. */
     public boolean covers(TopicImage topic, int partition) {
-        if (partition < 0
-                || partition >= topic.partitionCount()
-                || topic.internal()
-                || topic.isView()
-                || topic.isMirrored()) {
+        if (partition < 0 || partition >= topic.partitionCount() || !topic.isWritable()) {
             return false;
         }
         return spec.inPlace()

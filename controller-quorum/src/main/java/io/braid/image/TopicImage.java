@@ -131,7 +131,7 @@ public final class TopicImage {
                 idMsb, idLsb, name, partitionCount, internal, placements, configs, newMirror, relocations);
     }
 
-    /** Returns whether this is a view, which stores nothing but exposes the topics with the prefix {@link #viewOf}. */
+    /** Returns whether this is a view, which stores nothing but exposes the topics with a prefix. */
     public boolean isView() {
         return configs.containsKey(VIEW_OF);
     }
@@ -141,14 +141,19 @@ public final class TopicImage {
         return internal && name.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
     }
 
-    /** Returns the prefix of the topics that a view covers. */
-    public String viewOf() {
-        return Objects.requireNonNull(configs.get(VIEW_OF));
+    /** Returns this topic as a view, or empty if it stores records. */
+    public Optional<ViewImage> asView() {
+        return isView() ? Optional.of(new ViewImage(this)) : Optional.empty();
     }
 
-    /** Returns whether this is a view that covers the named topic. */
-    public boolean covers(String topic) {
-        return isView() && topic.startsWith(viewOf());
+    /** Returns whether the topic stores the records of applications: it is neither internal nor a view. */
+    public boolean storesUserRecords() {
+        return !internal && !isView();
+    }
+
+    /** Returns whether clients may write to the topic. */
+    public boolean isWritable() {
+        return storesUserRecords() && !isMirrored();
     }
 
     /**
@@ -175,10 +180,25 @@ public final class TopicImage {
         return partition >= 0 && storedAs(partition) == storedAs ? partition : -1;
     }
 
-    /** Returns the difference between a partition's leader epoch and that of its shard. */
-    public int epochOffset(int partition) {
+    /** Like the other overload, for a copy of this topic. */
+    public int partitionAt(CopyKey copy) {
+        return partitionAt(copy.storedAs());
+    }
+
+    /** Returns the copy of a partition that clients use. */
+    public CopyKey homeOf(int partition) {
+        return new CopyKey(id(), storedAs(partition));
+    }
+
+    /** Returns whether a partition has left the copy with which it was created. */
+    public boolean hasMoved(int partition) {
+        return storedAs(partition) != partition;
+    }
+
+    /** Returns a partition's leader epoch as clients see it, given the leader epoch of its shard. */
+    public int leaderEpoch(int partition, int shardEpoch) {
         Relocation exception = relocations.get(partition);
-        return exception == null ? 0 : exception.epochOffset();
+        return exception == null ? shardEpoch : exception.leaderEpoch(shardEpoch);
     }
 
     public Relocations relocations() {

@@ -13,6 +13,7 @@ import io.braid.image.Configs;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,9 +84,9 @@ class ViewsTest {
         assertThat(created.error()).isEqualTo(Errors.NONE);
         assertThat(created.partitionCount()).isEqualTo(topic("all").partitionCount());
         assertThat(shards(topic("all"))).isEqualTo(ordinaryShards());
-        assertThat(image().views()).containsExactly(topic("all"));
-        assertThat(topic("all").covers("devices.7")).isTrue();
-        assertThat(topic("all").covers("device")).isFalse();
+        assertThat(image().views()).containsExactly(new ViewImage(topic("all")));
+        assertThat(new ViewImage(topic("all")).covers("devices.7")).isTrue();
+        assertThat(new ViewImage(topic("all")).covers("device")).isFalse();
     }
 
     @Test
@@ -214,7 +215,7 @@ class ViewsTest {
         assertThat(configure(topic, Operation.set(key, value)).error()).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(configure("all", Operation.set("view.records", "as-stored")).error())
                 .isEqualTo(Errors.NONE);
-        assertThat(topic("all").viewOf()).isEqualTo("devices.");
+        assertThat(topic("all").asView().orElseThrow().prefix()).isEqualTo("devices.");
     }
 
     @Test
@@ -239,7 +240,7 @@ class ViewsTest {
         assertThat(copy).isEqualTo(image());
         assertThat(copy.views()).containsExactlyElementsOf(image().views()).hasSize(2);
         brokers.controller().apply(new Command.DeleteTopics(List.of(Command.TopicRef.named("all"))));
-        assertThat(image().views()).extracting(TopicImage::name).containsExactly("every");
+        assertThat(image().views()).extracting(ViewImage::name).containsExactly("every");
     }
 
     @Test

@@ -86,10 +86,9 @@ final class ImageFollower implements AutoCloseable {
         if (topic.relocations().isEmpty()) {
             return;
         }
-        before.topic(topic.id()).ifPresent(old -> topic.relocations().difference(old.relocations(), (was, now) -> {
-            int partition = (now == null ? was : now).partition();
-            if (partition < old.partitionCount() && old.storedAs(partition) != topic.storedAs(partition)) {
-                shards.onMovedAway(topic.id(), old.relocation(partition).home());
+        before.topic(topic.id()).ifPresent(old -> topic.relocations().forEachSwitched(old.relocations(), now -> {
+            if (now.partition() < old.partitionCount()) {
+                shards.onMovedAway(topic.id(), old.relocation(now.partition()).home());
             }
         }));
     }

@@ -3,14 +3,10 @@ package io.braid.broker;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.broker.peer.PartitionEnd;
 import io.braid.broker.replication.HighWatermarks;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.broker.shard.PartitionReads;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.view.ViewReader;
+import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.ClusterImage;
-import io.braid.image.TopicImage;
 import io.braid.log.remote.RemoteWaits;
 import java.io.IOException;
 import java.util.List;
@@ -22,10 +18,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +40,6 @@ final class LedHighWatermarks implements HighWatermarks {
     private static final long STORE_WAIT_MS = VIEWS_TIMEOUT_MS / 2;
 
     private static final int MAX_QUEUED_REQUESTS = 256;
-
-    /** A partition and its index in the request. */
-    private record Wanted(int index, TopicImage topic, int partition) {}
 
     /** A partition of a view and its index in the request. */
     private record View(int index, ViewedLog log, long shardHighWatermark) {}
@@ -84,47 +75,24 @@ final class LedHighWatermarks implements HighWatermarks {
     /** Returns this broker's high watermarks, regardless of {@code brokerId}. */
     @Override
     public CompletableFuture<List<PartitionEnd>> fetch(int brokerId, List<Partition> partitions) {
-        ClusterImage now = image.get();
         AtomicReferenceArray<PartitionEnd> found = new AtomicReferenceArray<>(partitions.size());
-        PartitionReads<Wanted> reads = new PartitionReads<>();
+        LeaderSnapshots.Batch reads = new LeaderSnapshots(shards, image).batch();
         for (int i = 0; i < partitions.size(); i++) {
             found.set(i, PartitionEnd.UNKNOWN);
-            int partition = partitions.get(i).partition();
-            TopicImage topic = now.topic(partitions.get(i).topicId()).orElse(null);
-            if (topic != null && partition < topic.partitionCount()) {
-                reads.add(topic.shardOf(partition), new Wanted(i, topic, partition));
-            }
+            reads.add(i, partitions.get(i).topicId(), partitions.get(i).partition());
         }
         Queue<View> views = new ConcurrentLinkedQueue<>();
-        CompletableFuture<Void> captured = new CompletableFuture<>();
-        reads.start(
-                shards,
-                false,
-                (snapshots, one, cold) -> capture(snapshots, one, cold, snapshot -> {
-                    if (snapshot.error() != Errors.NONE || !snapshot.settled()) {
-                        return;
-                    }
+        return reads.forEachSettled(readers, (snapshot, index) -> {
                     if (snapshot.view().orElse(null) instanceof ViewedLog log) {
-                        views.add(new View(one.index(), log, snapshot.highWatermark()));
+                        views.add(new View(index, log, snapshot.highWatermark()));
                     } else {
-                        found.set(one.index(), PartitionEnd.at(snapshot.highWatermark()));
+                        found.set(index, PartitionEnd.at(snapshot.highWatermark()));
                     }
-                }),
-                () -> captured.complete(null));
-        return captured.thenRunAsync(reads::loadCold, readers)
+                })
                 .thenCompose(done -> measure(views, partitions, found))
                 .thenApply(done -> IntStream.range(0, partitions.size())
                         .mapToObj(found::get)
                         .toList());
-    }
-
-    private void capture(
-            Shards.Snapshots snapshots, Wanted one, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
-        if (one.topic().isView()) {
-            receiver.accept(ViewReader.snapshot(shards, image, snapshots, one.topic(), -1));
-        } else {
-            snapshots.take(one.topic().id(), one.topic().storedAs(one.partition()), -1, false, null, cold, receiver);
-        }
     }
 
     private CompletableFuture<Void> measure(

@@ -4,6 +4,7 @@ import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.PartitionReads;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.LogDirs;
+import io.braid.image.CopyKey;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.TableReader;
@@ -56,15 +57,15 @@ final class ShardLogDirs implements LogDirs {
     }
 
     @Override
-    public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
+    public CompletableFuture<List<Stored>> stored(int shardId, List<CopyKey> wanted) {
         List<Stored> found = new ArrayList<>();
-        PartitionReads<Partition> reads = new PartitionReads<>();
+        PartitionReads<CopyKey> reads = new PartitionReads<>();
         wanted.forEach(partition -> reads.add(shardId, partition));
         CompletableFuture<Void> captured = new CompletableFuture<>();
         reads.start(
                 shards,
                 false,
-                (snapshots, p, cold) -> snapshots.take(p.topicId(), p.partition(), -1, true, null, cold, snapshot -> {
+                (snapshots, p, cold) -> snapshots.take(p.topicId(), p.storedAs(), -1, true, null, cold, snapshot -> {
                     if (snapshot.view().orElse(null) instanceof PartitionView view) {
                         found.add(new Stored(p, view.sizeBytes(), view.logStartOffset(), view.nextOffset()));
                     }
@@ -91,7 +92,7 @@ final class ShardLogDirs implements LogDirs {
     private static void forEach(TableReader table, Consumer<Stored> visitor) {
         try (table) {
             table.forEach(state -> {
-                Partition partition = new Partition(state.topicId(), state.partition());
+                CopyKey partition = new CopyKey(state.topicId(), state.partition());
                 visitor.accept(new Stored(partition, state.sizeBytes(), state.logStartOffset(), state.nextOffset()));
                 return true;
             });

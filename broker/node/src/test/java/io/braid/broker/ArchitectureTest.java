@@ -17,6 +17,11 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.braid.broker.shard.ResolvedPartition;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.broker.transaction.TransactionalShards;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.File;
@@ -259,6 +264,67 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
             SlicesRuleDefinition.slices().matching("io.braid.(**)").should().beFreeOfCycles();
+
+    // ---- moved partitions and views
+
+    /** The classes that work with the copies of partitions, and therefore with their stored numbers. */
+    private static final DescribedPredicate<JavaClass> KNOWS_COPIES = resideInAnyPackage(
+                    "io.braid.broker.shard..",
+                    "io.braid.broker.move",
+                    "io.braid.broker.cleaner",
+                    "io.braid.broker.view",
+                    "io.braid.broker.peer",
+                    "io.braid.broker.queue.core")
+            .or(resideOutsideOfPackage(BROKER))
+            .or(named(Set.of(
+                    // These register with a shard, or name its stored state.
+                    "FetchPartition",
+                    "InterestRemovals",
+                    "ShardQueueIo",
+                    "QueueId",
+                    "ShardLogDirs",
+                    // These translate the numbers that they find in a log.
+                    "LogScan",
+                    "ScanOutcomes",
+                    "ListedOffsets",
+                    "ReplicaRestore",
+                    "LocalStorage",
+                    // Internal and mirrored topics never move.
+                    "ShardCoordinatorLog",
+                    "PartitionFetcher")));
+
+    @ArchTest
+    static final ArchRule handlersSeeNoStoredNumbersOrEpochOffsets = noClasses()
+            .that(not(KNOWS_COPIES))
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "the target is a stored number or an epoch offset",
+                    access -> Set.of("storedAs", "epochOffset").contains(access.getName())));
+
+    @ArchTest
+    static final ArchRule handlersReachPartitionsThroughResolvedPartition = noClasses()
+            .that(not(KNOWS_COPIES))
+            .should()
+            .accessTargetWhere(uses(Shards.Snapshots.class, "take", "takeCopy", "producers", "isCached")
+                    .or(uses(Shards.class, "moveLogStart"))
+                    .or(uses(TransactionalShards.class, "endIn"))
+                    .or(uses(PartitionAppend.class, "<init>"))
+                    .or(uses(PartitionCopy.class, "<init>")));
+
+    /** Other classes use {@code LeaderSnapshots}, which also reads views. A view has no producers to describe. */
+    @ArchTest
+    static final ArchRule onlyClassesThatHandleViewsReadStoredRecords = noClasses()
+            .that(not(named(Set.of("LeaderSnapshots", "PartitionSource", "QueueReads", "DescribeProducersHandler"))))
+            .should()
+            .accessTargetWhere(uses(ResolvedPartition.class, "takeStored"));
+
+    private static DescribedPredicate<JavaAccess<?>> uses(Class<?> owner, String... members) {
+        List<String> names = List.of(members);
+        return DescribedPredicate.describe(
+                "the target is " + owner.getSimpleName() + names,
+                access -> names.contains(access.getName())
+                        && access.getTargetOwner().isAssignableTo(owner));
+    }
 
     // ---- purity
 

@@ -219,7 +219,7 @@ final class Draft {
                 && !topic.isMirrored()
                 && !topic.relocation(hot.partition()).isActive()
                 && !cooldowns.holds(new Cooldowns.Partition(hot.topicId(), hot.partition()))
-                && image.views().stream().noneMatch(view -> view.covers(topic.name()));
+                && image.viewCovering(topic.name()).isEmpty();
     }
 
     /** Reorders the replicas. The leader then hands the shard over, as it does after a restart. */

@@ -5,9 +5,9 @@ import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.topic.LogDirs;
-import io.braid.broker.topic.LogDirs.Partition;
 import io.braid.broker.topic.LogDirs.Stored;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -87,8 +87,8 @@ public final class DescribeLogDirsHandler
     }
 
     /** Returns the requested partitions that have a replica on this broker, by shard. */
-    private Map<Integer, List<Partition>> requestedPartitions(ClusterImage image, DescribeLogDirsRequestData request) {
-        Map<Integer, List<Partition>> wanted = new LinkedHashMap<>();
+    private Map<Integer, List<CopyKey>> requestedPartitions(ClusterImage image, DescribeLogDirsRequestData request) {
+        Map<Integer, List<CopyKey>> wanted = new LinkedHashMap<>();
         request.topics().forEach(requested -> image.topic(requested.topic()).ifPresent(topic -> {
             for (int partition : requested.partitions()) {
                 if (partition < 0 || partition >= topic.partitionCount()) {
@@ -96,8 +96,7 @@ public final class DescribeLogDirsHandler
                 }
                 ShardImage shard = image.shardOf(topic, partition);
                 if (shard.replicas().contains(nodeId)) {
-                    wanted.computeIfAbsent(shard.id(), id -> new ArrayList<>())
-                            .add(new Partition(topic.id(), topic.storedAs(partition)));
+                    wanted.computeIfAbsent(shard.id(), id -> new ArrayList<>()).add(topic.homeOf(partition));
                 }
             }
         }));
@@ -149,8 +148,8 @@ public final class DescribeLogDirsHandler
             this.memory = memory;
         }
 
-        void addAll(List<Partition> wanted, List<Stored> stored) {
-            Map<Partition, Stored> found = new HashMap<>();
+        void addAll(List<CopyKey> wanted, List<Stored> stored) {
+            Map<CopyKey, Stored> found = new HashMap<>();
             stored.forEach(each -> found.put(each.partition(), each));
             wanted.stream().distinct().forEach(each -> add(found.getOrDefault(each, new Stored(each, 0, 0, 0))));
         }
@@ -161,8 +160,7 @@ public final class DescribeLogDirsHandler
                 topic = image.topic(lastId).orElse(null);
                 last = null;
             }
-            int partition =
-                    topic == null ? -1 : topic.partitionAt(stored.partition().partition());
+            int partition = topic == null ? -1 : topic.partitionAt(stored.partition());
             if (partition < 0) {
                 return; // The topic was deleted, or the copy is not the partition's home.
             }

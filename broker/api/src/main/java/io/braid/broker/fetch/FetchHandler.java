@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Handles Fetch (versions 4 to 18) for consumers, with long polling and incremental fetch sessions (KIP-227).
@@ -278,7 +277,7 @@ public final class FetchHandler implements ApiHandler {
                                         ? SCARCE_MEMORY_WAIT_MS
                                         : service.limits().maxWaitMs()),
                         topic -> authorizer.allowsOnTopic(caller, AclOperation.READ, topic),
-                        prefix -> authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix),
+                        topic -> authorizer.allowsReadOfCovered(caller, topic),
                         request.rackId(),
                         ctx.listener(),
                         replicaId(request) == VERIFIER),

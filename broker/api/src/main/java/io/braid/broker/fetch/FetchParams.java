@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.image.TopicImage;
 import java.util.function.Predicate;
 
 /**
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
  * @param minBytes the bytes to wait for, for at most {@code maxWaitMs}
  * @param maxBytes the maximum size of the records in the response
  * @param mayRead tests whether the client may read a topic
- * @param mayReadPrefix tests whether the client may read all topics with a prefix
+ * @param mayReadCovered tests whether the client may read the topics that a view covers; true for other topics
  * @param rack the client's rack, or an empty string
  * @param listener the listener that the client connected to
  * @param verifies whether the client compares the replicas of partitions, as kafka-replica-verification does
@@ -25,7 +26,7 @@ record FetchParams(
         int maxBytes,
         int maxWaitMs,
         Predicate<String> mayRead,
-        Predicate<String> mayReadPrefix,
+        Predicate<TopicImage> mayReadCovered,
         String rack,
         String listener,
         boolean verifies) {

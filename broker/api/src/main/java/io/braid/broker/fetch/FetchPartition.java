@@ -1,8 +1,8 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.replica.FetchInterest;
-import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.EpochEnd;
 import io.braid.protocol.records.FetchedRecords;
@@ -23,9 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the connection's event loop. The shard thread calls {@link #onData} and {@link #onChange}.
  */
-final class FetchPartition implements FetchInterest {
-    static final int NO_SHARD = -1;
-
+final class FetchPartition extends ResolvedPartition implements FetchInterest {
     private final FetchSession session;
     private final FetchKey key;
     private final AtomicBoolean signalled = new AtomicBoolean();
@@ -57,10 +55,6 @@ final class FetchPartition implements FetchInterest {
     private int interestStoredAs;
 
     // The result of the current round.
-    private Uuid topicId = Uuid.ZERO_UUID;
-    private int shardId = NO_SHARD;
-    private int storedAs;
-    private int epochOffset;
     private Errors error = Errors.NONE;
     private PartitionSnapshot snapshot;
     private int preferredReplica = ReplicaSelector.LEADER;
@@ -73,6 +67,7 @@ final class FetchPartition implements FetchInterest {
     private boolean storeFailed;
 
     FetchPartition(FetchSession session, FetchKey key) {
+        super(key.partition());
         this.session = session;
         this.key = key;
     }
@@ -139,7 +134,7 @@ final class FetchPartition implements FetchInterest {
      * ending a wait, because a backlog of such partitions would make the client poll without a pause.
      */
     boolean isPackable() {
-        return fetchOffset >= 0 && shardId != NO_SHARD && download == null && !storeFailed;
+        return fetchOffset >= 0 && shardId() != NO_SHARD && download == null && !storeFailed;
     }
 
     /** Releases the snapshot, which refers to the partition's state and to the log's segments. */
@@ -182,10 +177,10 @@ final class FetchPartition implements FetchInterest {
 
     /** Records that the current pass registers this partition with its shard. */
     void onRegistering() {
-        interestStoredAs = storedAs;
-        if (interestShard != shardId || !topicId.equals(interestTopic)) {
-            interestTopic = topicId;
-            interestShard = shardId;
+        interestStoredAs = storedAs();
+        if (interestShard != shardId() || !topicId().equals(interestTopic)) {
+            interestTopic = topicId();
+            interestShard = shardId();
         }
     }
 
@@ -196,19 +191,22 @@ final class FetchPartition implements FetchInterest {
     /** Returns whether the partition is still registered at a location that it has left. */
     boolean isRegisteredElsewhere() {
         return interestShard != NO_SHARD
-                && (interestShard != shardId
-                        || interestStoredAs != storedAs
-                        || (packedTopic != null && !topicId.equals(interestTopic)));
+                && (interestShard != shardId()
+                        || interestStoredAs != storedAs()
+                        || (packedTopic != null && !topicId().equals(interestTopic)));
     }
 
     void onUnregistering() {
         interestShard = NO_SHARD;
     }
 
-    /** Starts a pass with the partition's current shard, or with the error that explains why it has none. */
-    void locate(Uuid id, int shard, Errors cause) {
-        topicId = id;
-        shardId = shard;
+    /** Starts a pass with the error that explains why the partition has no shard. */
+    void reject(Uuid id, Errors cause) {
+        unresolve(id);
+        startPass(cause);
+    }
+
+    private void startPass(Errors cause) {
         error = cause;
         snapshot = null;
         download = null;
@@ -219,26 +217,9 @@ final class FetchPartition implements FetchInterest {
     }
 
     /** Starts a pass with the partition's current home. */
-    void locate(TopicImage topic) {
-        locate(topic.id(), topic.shardOf(key.partition()), Errors.NONE);
-        storedAs = topic.storedAs(key.partition());
-        epochOffset = topic.epochOffset(key.partition());
-    }
-
-    /** Returns whether the partition has moved since it was located. */
-    boolean hasMoved(ClusterImage image) {
-        return shardId != NO_SHARD
-                && image.topic(topicId)
-                        .filter(topic -> topic.storedAs(key.partition()) != storedAs)
-                        .isPresent();
-    }
-
-    int storedAs() {
-        return storedAs;
-    }
-
-    int epochOffset() {
-        return epochOffset;
+    void locate(TopicImage topic, Uuid id) {
+        resolve(topic, id);
+        startPass(Errors.NONE);
     }
 
     FetchSource source() {
@@ -338,14 +319,6 @@ final class FetchPartition implements FetchInterest {
 
     boolean hasStoreFailed() {
         return storeFailed;
-    }
-
-    Uuid topicId() {
-        return topicId;
-    }
-
-    int shardId() {
-        return shardId;
     }
 
     Errors error() {

@@ -192,8 +192,10 @@ final class FetchRound {
         // The first comparison avoids a lookup of the topic for clients that are up to date.
         return p.error() == Errors.NONE
                 && p.currentLeaderEpoch() >= 0
-                && p.currentLeaderEpoch() - p.epochOffset()
-                        > image.shard(p.shardId()).map(ShardImage::leaderEpoch).orElse(-1)
+                && p.currentLeaderEpoch()
+                        > p.leaderEpoch(image.shard(p.shardId())
+                                .map(ShardImage::leaderEpoch)
+                                .orElse(-1))
                 && LeaderEpochs.isAhead(
                         p.currentLeaderEpoch(), image, p.topicId(), p.key().partition());
     }
@@ -202,24 +204,23 @@ final class FetchRound {
         FetchKey key = p.key();
         Optional<TopicImage> topic = key.byId() ? image.topic(key.topicId()) : image.topic(key.topic());
         if (!key.byId() && !params.mayRead().test(key.topic())) {
-            p.locate(Uuid.ZERO_UUID, -1, Errors.TOPIC_AUTHORIZATION_FAILED);
+            p.reject(Uuid.ZERO_UUID, Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (topic.isEmpty()) {
-            p.locate(key.topicId(), -1, key.byId() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            p.reject(key.topicId(), key.byId() ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (key.byId() && !params.mayRead().test(topic.get().name())) {
-            p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
+            p.reject(topic.get().id(), Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (key.partition() < 0 || key.partition() >= topic.get().partitionCount()) {
-            p.locate(topic.get().id(), -1, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            p.reject(topic.get().id(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (image.restores().blocks(topic.get(), key.partition())) {
-            p.locate(topic.get().id(), -1, Errors.OFFSET_NOT_AVAILABLE);
-        } else if (topic.get().isView()
-                && !params.mayReadPrefix().test(topic.get().viewOf())) {
-            p.locate(topic.get().id(), -1, Errors.TOPIC_AUTHORIZATION_FAILED);
+            p.reject(topic.get().id(), Errors.OFFSET_NOT_AVAILABLE);
+        } else if (!params.mayReadCovered().test(topic.get())) {
+            p.reject(topic.get().id(), Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (topic.get().isView() && params.verifies()) {
             // A view stores nothing to compare, and only the leader serves it.
-            p.locate(topic.get().id(), -1, Errors.INVALID_TOPIC_EXCEPTION);
+            p.reject(topic.get().id(), Errors.INVALID_TOPIC_EXCEPTION);
         } else {
             p.source(FetchSource.of(topic.get(), params.committed(), p.source(), service));
-            p.locate(topic.get());
+            p.locate(topic.get(), key.byId() ? key.topicId() : topic.get().id());
             if (p.isRegisteredElsewhere()) {
                 session.unregister(p, removals);
             }
@@ -252,7 +253,7 @@ final class FetchRound {
     /** Signals the partitions that moved during this pass, possibly before they were registered with their shards. */
     private void signalMissedMoves(ClusterImage image) {
         if (image.version() != seenVersion) {
-            candidates.stream().filter(p -> p.hasMoved(image)).forEach(FetchPartition::onChange);
+            candidates.stream().filter(p -> p.isOutdatedIn(image)).forEach(FetchPartition::onChange);
         }
     }
 

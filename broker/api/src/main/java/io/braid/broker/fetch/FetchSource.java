@@ -6,6 +6,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.view.ViewReader;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -32,7 +33,7 @@ interface FetchSource {
                         service.shards(),
                         service::image,
                         service.names(),
-                        topic,
+                        new ViewImage(topic),
                         committed));
     }
 

@@ -46,9 +46,7 @@ final class PackedTopics {
 
     /** Adds a partition and returns its topic, or returns null if the partition cannot be packed. */
     PackedTopic add(FetchKey key, TopicImage image) {
-        if (image.partitionCount() < MIN_TOPIC_PARTITIONS
-                || image.isView()
-                || image.storedAs(key.partition()) != key.partition()) {
+        if (image.partitionCount() < MIN_TOPIC_PARTITIONS || image.isView() || image.hasMoved(key.partition())) {
             return null;
         }
         PackedTopic topic = topics.computeIfAbsent(

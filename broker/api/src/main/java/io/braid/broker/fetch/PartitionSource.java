@@ -31,15 +31,7 @@ enum PartitionSource implements FetchSource {
             FetchInterest interest,
             ColdPartitions cold,
             Consumer<PartitionSnapshot> receiver) {
-        shard.take(
-                p.topicId(),
-                p.storedAs(),
-                p.epochOffset(),
-                p.currentLeaderEpoch(),
-                followerRead,
-                interest,
-                cold,
-                receiver);
+        p.takeStored(shard, p.currentLeaderEpoch(), followerRead, interest, cold, receiver);
     }
 
     @Override

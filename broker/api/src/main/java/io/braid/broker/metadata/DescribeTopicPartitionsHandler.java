@@ -140,7 +140,7 @@ public final class DescribeTopicPartitionsHandler
             partitions.add(new DescribeTopicPartitionsResponsePartition()
                     .setPartitionIndex(partition)
                     .setLeaderId(shard.leader())
-                    .setLeaderEpoch(shard.leaderEpoch() + topic.epochOffset(partition))
+                    .setLeaderEpoch(topic.leaderEpoch(partition, shard.leaderEpoch()))
                     .setReplicaNodes(shard.replicas())
                     .setIsrNodes(shard.isr())
                     .setOfflineReplicas(shard.offline())
@@ -153,9 +153,7 @@ public final class DescribeTopicPartitionsHandler
                 .setIsInternal(topic.internal())
                 .setPartitions(partitions)
                 .setTopicAuthorizedOperations(authorizer.allowedOperations(caller, ResourceType.TOPIC, topic.name()));
-        if (topic.isView()) {
-            ViewTag.add(described, topic.viewOf());
-        }
+        topic.asView().ifPresent(found -> ViewTag.add(described, found.prefix()));
         return described;
     }
 

@@ -70,7 +70,7 @@ final class MetadataPartitions extends AbstractList<MetadataResponsePartition> i
                 .setErrorCode(errorOf(shard, somethingLeftOut).code())
                 .setPartitionIndex(index)
                 .setLeaderId(shard.leader())
-                .setLeaderEpoch(shard.leaderEpoch() + topic.epochOffset(index))
+                .setLeaderEpoch(topic.leaderEpoch(index, shard.leaderEpoch()))
                 .setReplicaNodes(replicas)
                 .setIsrNodes(isr)
                 .setOfflineReplicas(shard.offline());

@@ -70,23 +70,20 @@ public final class DeleteRecordsHandler
             return CompletableFuture.completedFuture(Outcome.failed(rejection));
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        lookup.shards()
-                .moveLogStart(
-                        partition.shardId,
-                        partition.topicId,
-                        partition.storedAs,
-                        partition.request,
-                        (error, logStart) -> outcome.complete(new Outcome(error, logStart)));
+        partition.moveLogStart(
+                lookup.shards(),
+                partition.request,
+                (error, logStart) -> outcome.complete(new Outcome(error, logStart)));
         return outcome;
     }
 
     private Errors validate(PartitionLookup.RequestedPartition<Long> partition) {
         ClusterImage image = lookup.image();
-        TopicImage topic = image.topic(partition.topicId).orElse(null);
+        TopicImage topic = image.topic(partition.topicId()).orElse(null);
         if (topic == null) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        if (topic.internal() || topic.isView()) {
+        if (!topic.storesUserRecords()) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         TopicSettings effective = settings.apply(image, topic);
@@ -109,7 +106,7 @@ public final class DeleteRecordsHandler
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         for (int i = 0; i < requested.size(); i++) {
             Outcome outcome = outcomes.get(i).getNow(Outcome.failed(Errors.REQUEST_TIMED_OUT));
-            add(response, requested.get(i).topic, requested.get(i).partition, outcome);
+            add(response, requested.get(i).topic, requested.get(i).partition(), outcome);
         }
         return response;
     }

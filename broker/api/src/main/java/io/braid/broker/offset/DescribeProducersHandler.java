@@ -50,8 +50,8 @@ public final class DescribeProducersHandler
                 caller,
                 AclOperation.READ,
                 (snapshots, a, cold) -> {
-                    snapshots.take(a.topicId, a.storedAs, NO_EPOCH, true, null, cold, now -> a.snapshot = now);
-                    snapshots.producers(a.topicId, a.storedAs).ifPresent(known -> producers.put(a, known::newest));
+                    a.takeStored(snapshots, NO_EPOCH, true, null, cold, now -> a.snapshot = now);
+                    a.producers(snapshots).ifPresent(known -> producers.put(a, known::newest));
                 },
                 () -> response.completeAsync(
                         () -> response(request, new ProducerDescriptions(requested, producers)), INLINE));

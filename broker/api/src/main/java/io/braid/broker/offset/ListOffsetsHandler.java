@@ -150,7 +150,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                 response.topics().add(topic);
             }
             topic.partitions().add(Objects.requireNonNullElseGet(found.next(), () -> new ListOffsetsPartitionResponse()
-                    .setPartitionIndex(a.partition)
+                    .setPartitionIndex(a.partition())
                     .setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code())));
         }
         return response;
@@ -184,11 +184,11 @@ public final class ListOffsetsHandler implements ApiHandler {
             } catch (StoreException e) {
                 a.error = Errors.KAFKA_STORAGE_ERROR; // the cache logs the cause
             } catch (IOException e) {
-                LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition, e);
+                LOG.error("event=offset_lookup_failed topic={} partition={}", a.topic, a.partition(), e);
                 a.error = Errors.KAFKA_STORAGE_ERROR;
             }
         }
-        return response.setPartitionIndex(a.partition)
+        return response.setPartitionIndex(a.partition())
                 .setErrorCode(a.error.code())
                 .setOffset(found.offset())
                 .setTimestamp(found.timestampMs())

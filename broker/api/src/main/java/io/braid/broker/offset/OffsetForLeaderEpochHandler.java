@@ -70,12 +70,16 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
             } catch (IOException | RuntimeException e) {
                 // The client retries indefinitely and cannot consume the partition until this succeeds.
                 LOG.error(
-                        "event=epoch_lookup_failed topic={} partition={} epoch={}", a.topic, a.partition, a.request, e);
+                        "event=epoch_lookup_failed topic={} partition={} epoch={}",
+                        a.topic,
+                        a.partition(),
+                        a.request,
+                        e);
                 a.error = Errors.KAFKA_STORAGE_ERROR;
             }
         }
         return new OffsetForLeaderEpochResponseData.EpochEndOffset()
-                .setPartition(a.partition)
+                .setPartition(a.partition())
                 .setErrorCode(a.error.code())
                 .setLeaderEpoch(end.leaderEpoch())
                 .setEndOffset(end.endOffset());

@@ -7,8 +7,9 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.view.ViewReader;
+import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.remote.RemoteScans;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,12 +33,14 @@ public final class PartitionLookup {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final Executor readers;
+    private final LeaderSnapshots leader;
 
     public PartitionLookup(Shards shards, MetadataSource metadata, Authorizer authorizer, Executor readers) {
         this.shards = shards;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.readers = readers;
+        this.leader = new LeaderSnapshots(shards, metadata::image);
     }
 
     RemoteScans remoteScans() {
@@ -54,17 +56,13 @@ public final class PartitionLookup {
     }
 
     /** One partition of a request. Owned by the request and filled in by the lookup. */
-    static final class RequestedPartition<T> {
+    static final class RequestedPartition<T> extends ResolvedPartition {
         final String topic;
-        final int partition;
         final int currentLeaderEpoch;
         /** The API-specific request data for the partition. */
         final T request;
 
         Errors error = Errors.NONE;
-        Uuid topicId = Uuid.ZERO_UUID;
-        int shardId = -1;
-        int storedAs;
         long archivedLsn = -1;
         /** Null unless {@link #error} is NONE. */
         TopicImage found;
@@ -72,8 +70,8 @@ public final class PartitionLookup {
         PartitionSnapshot snapshot;
 
         RequestedPartition(String topic, int partition, int currentLeaderEpoch, T request) {
+            super(partition);
             this.topic = topic;
-            this.partition = partition;
             this.currentLeaderEpoch = currentLeaderEpoch;
             this.request = request;
         }
@@ -87,16 +85,14 @@ public final class PartitionLookup {
             if (!authorizer.allowsOnTopic(caller, operation, a.topic)) {
                 a.error = Errors.TOPIC_AUTHORIZATION_FAILED;
             } else if (topic.isEmpty()
-                    || a.partition < 0
-                    || a.partition >= topic.get().partitionCount()) {
+                    || a.partition() < 0
+                    || a.partition() >= topic.get().partitionCount()) {
                 a.error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
-            } else if (now.restores().blocks(topic.get(), a.partition)) {
+            } else if (now.restores().blocks(topic.get(), a.partition())) {
                 a.error = Errors.OFFSET_NOT_AVAILABLE;
             } else {
-                a.topicId = topic.get().id();
                 a.found = topic.get();
-                a.shardId = topic.get().shardOf(a.partition);
-                a.storedAs = topic.get().storedAs(a.partition);
+                a.resolve(a.found, a.found.id());
             }
         }
         return now;
@@ -111,20 +107,8 @@ public final class PartitionLookup {
     }
 
     private <T> void captureAsLeader(Shards.Snapshots snapshots, RequestedPartition<T> a, ColdPartitions cold) {
-        if (a.found.isView()) {
-            a.snapshot = ViewReader.snapshot(shards, metadata::image, snapshots, a.found, a.currentLeaderEpoch);
-        } else {
-            a.archivedLsn = snapshots.archivedLsn();
-            snapshots.take(
-                    a.topicId,
-                    a.storedAs,
-                    a.found.epochOffset(a.partition),
-                    a.currentLeaderEpoch,
-                    false,
-                    null,
-                    cold,
-                    now -> a.snapshot = now);
-        }
+        a.archivedLsn = a.found.isView() ? -1 : snapshots.archivedLsn();
+        leader.take(snapshots, a.found, a, a.currentLeaderEpoch, cold, now -> a.snapshot = now);
     }
 
     /** Like the other overload, but {@code taking} captures the state, which must include the snapshot. */
@@ -149,7 +133,7 @@ public final class PartitionLookup {
     private static boolean isAhead(List<? extends RequestedPartition<?>> requested, ClusterImage image) {
         return requested.stream()
                 .anyMatch(a -> a.error == Errors.NONE
-                        && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.topicId, a.partition));
+                        && LeaderEpochs.isAhead(a.currentLeaderEpoch, image, a.topicId(), a.partition()));
     }
 
     private <T> void takeSnapshots(
@@ -159,7 +143,7 @@ public final class PartitionLookup {
         PartitionReads<RequestedPartition<T>> reads = new PartitionReads<>();
         for (RequestedPartition<T> a : requested) {
             if (a.error == Errors.NONE) {
-                reads.add(a.shardId, a);
+                reads.add(a.shardId(), a);
             }
         }
         if (reads.isEmpty()) {
@@ -183,18 +167,12 @@ public final class PartitionLookup {
      */
     static <T, R> List<R> map(List<RequestedPartition<T>> requested, Function<RequestedPartition<T>, R> lookup) {
         Integer[] order = IntStream.range(0, requested.size()).boxed().toArray(Integer[]::new);
-        Arrays.sort(order, (one, other) -> compare(requested.get(one), requested.get(other)));
+        Arrays.sort(order, (one, other) -> ResolvedPartition.compareByKey(requested.get(one), requested.get(other)));
         List<R> results = new ArrayList<>(Collections.nCopies(order.length, null));
         for (int i : order) {
             results.set(i, lookup.apply(requested.get(i)));
         }
         return results;
-    }
-
-    private static int compare(RequestedPartition<?> one, RequestedPartition<?> other) {
-        int order = Integer.compare(one.shardId, other.shardId);
-        order = order != 0 ? order : one.topicId.compareTo(other.topicId);
-        return order != 0 ? order : Integer.compare(one.storedAs, other.storedAs);
     }
 
     private static void settle(RequestedPartition<?> a) {

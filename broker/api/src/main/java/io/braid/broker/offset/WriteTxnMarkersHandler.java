@@ -4,7 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.broker.transaction.OpenPartition;
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;
 import io.braid.image.TopicImage;
@@ -76,15 +76,15 @@ public final class WriteTxnMarkersHandler
             return CompletableFuture.completedFuture(Errors.POLICY_VIOLATION); // only the source ends these
         }
         CompletableFuture<Errors> response = new CompletableFuture<>();
-        shards.endIn(
-                topic.get().shardOf(named.partition()),
-                List.of(new OpenPartition(topic.get().id(), topic.get().storedAs(named.partition()))),
-                new TransactionEnd(
-                        marker.producerId(),
-                        marker.producerEpoch(),
-                        marker.transactionResult(),
-                        TransactionEnd.ANY_STAMP),
-                response::complete);
+        new ResolvedPartition(topic.get(), named.partition())
+                .endTransaction(
+                        shards,
+                        new TransactionEnd(
+                                marker.producerId(),
+                                marker.producerEpoch(),
+                                marker.transactionResult(),
+                                TransactionEnd.ANY_STAMP),
+                        response::complete);
         return response;
     }
 

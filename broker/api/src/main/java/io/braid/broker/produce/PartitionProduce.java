@@ -1,5 +1,6 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
@@ -22,15 +23,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  *
  * <p>Owned by the event loop until the append is submitted to a shard, and again once the request is complete.
  */
-final class PartitionProduce {
-    private final int partition;
+final class PartitionProduce extends ResolvedPartition {
+
     private final ByteBuffer records;
     private final int sizeBytes;
     private final OptionalLong expectedEndOffset;
     private final boolean forwarded;
-    private Uuid topicId = Uuid.ZERO_UUID;
-    private int shardId = -1;
-    private int storedAs;
     private boolean arriving;
     private boolean followsMove;
     private boolean submitted;
@@ -44,15 +42,11 @@ final class PartitionProduce {
 
     /** @param forwarded whether the request came through a gateway */
     PartitionProduce(ProduceRequestData.PartitionProduceData sent, boolean forwarded) {
+        super(sent.index());
         this.forwarded = forwarded;
-        this.partition = sent.index();
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
         this.expectedEndOffset = AppendCondition.of(sent);
-    }
-
-    int partition() {
-        return partition;
     }
 
     /** Returns the size of the records received, which is positive if they passed validation. */
@@ -60,15 +54,9 @@ final class PartitionProduce {
         return sizeBytes;
     }
 
-    void routeTo(Uuid topic, int shard, int number, TopicRules.Settings rules) {
-        storedAs = number;
-        topicId = topic;
-        shardId = shard;
+    void routeTo(TopicImage topic, Uuid id, TopicRules.Settings rules) {
+        resolve(topic, id);
         settings = rules;
-    }
-
-    int shardId() {
-        return shardId;
     }
 
     /** Marks a partition that is moving to this broker; see {@link SwitchWait}. */
@@ -96,15 +84,14 @@ final class PartitionProduce {
                 && append != null
                 && append.error() == Errors.NOT_LEADER_OR_FOLLOWER
                 && append.row() < 0
-                && image.topic(topicId)
-                        .filter(topic -> image.shardOf(topic, partition).leader() == brokerId)
+                && image.topic(topicId())
+                        .filter(topic -> image.shardOf(topic, partition()).leader() == brokerId)
                         .isPresent();
     }
 
     /** Replaces the append of a batch that {@link #missedSwitch} with one for the partition's current shard. */
     void reroute(ClusterImage image) {
-        TopicImage topic = image.topic(topicId).orElseThrow();
-        routeTo(topicId, topic.shardOf(partition), topic.storedAs(partition), settings);
+        resolve(image.topic(topicId()).orElseThrow(), topicId());
         createAppend(append.minInSyncReplicas());
     }
 
@@ -185,7 +172,7 @@ final class PartitionProduce {
 
     private void createAppend(int minInSyncReplicas) {
         submitted = false;
-        append = new PartitionAppend(topicId, storedAs, checked.batch(), minInSyncReplicas, checked.logAppendTimeMs());
+        append = newAppend(checked.batch(), minInSyncReplicas, checked.logAppendTimeMs());
         if (expectedEndOffset.isPresent()) {
             append.onlyAt(expectedEndOffset.getAsLong());
         }

@@ -14,8 +14,8 @@ import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
-import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.network.RequestContext;
@@ -229,8 +229,8 @@ public final class ProduceHandler implements ApiHandler {
             message = "clients may not write to the internal topic " + name;
         } else if (error == Errors.NONE && topic.get().isView()) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
-            message = name + " is a view of the topics with the prefix "
-                    + topic.get().viewOf() + " and is read-only; write to those topics instead";
+            message = name + " is a view of the topics with the prefix " + new ViewImage(topic.get()).prefix()
+                    + " and is read-only; write to those topics instead";
         } else if (error == Errors.NONE && topic.get().isMirrored()) {
             error = Errors.POLICY_VIOLATION;
             message = topic.get().mirror().orElseThrow().readOnlyMessage(name);
@@ -249,9 +249,8 @@ public final class ProduceHandler implements ApiHandler {
             } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
                 p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
             } else {
-                p.routeTo(id, topic.get().shardOf(data.index()), topic.get().storedAs(data.index()), settings);
-                Relocation relocation = topic.get().relocations().get(data.index());
-                if (relocation != null && relocation.move().isPresent()) {
+                p.routeTo(topic.get(), id, settings);
+                if (p.isMoving()) {
                     p.onMoving();
                     p.arriving(SwitchWait.isArriving(now, topic.get(), data.index(), brokerId));
                 }

@@ -29,7 +29,7 @@ final class MovedSet {
         }
         IntStream.Builder found = IntStream.builder();
         relocations.difference(source, (before, now) -> {
-            if (now != null && now.home().storedAs() != now.partition() && !contains(now.partition())) {
+            if (now != null && now.hasMoved() && !contains(now.partition())) {
                 found.add(now.partition());
             }
         });

@@ -56,13 +56,13 @@ final class OffsetLocator {
     void add(TopicImage topic, CommittedLog committed, RangeSnapshot partitions) throws IOException {
         Map<Integer, PartitionOffset> offsets = begin(committed);
         partitions.forEach((partition, snapshot) -> {
-            if (topic.storedAs(partition) == partition) {
+            if (!topic.hasMoved(partition)) {
                 visit(partition, snapshot, offsets.remove(partition));
             }
         });
         // The remaining partitions have moved, or have never had data.
         offsets.forEach((partition, offset) -> {
-            if (offset.offset() != 0 && topic.storedAs(partition) == partition) {
+            if (offset.offset() != 0 && !topic.hasMoved(partition)) {
                 invalid.add(partition);
             }
         });

@@ -6,6 +6,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.PatternRoute;
@@ -101,15 +102,16 @@ final class PatternRoutes {
     }
 
     private static void forEachFetched(ScanPattern pattern, ClusterImage image, ObjIntConsumer<TopicImage> action) {
-        for (TopicImage view : image.views()) {
+        for (ViewImage view : image.views()) {
             if (pattern.matches(view.name())) {
-                IntStream.range(0, view.partitionCount()).forEach(partition -> action.accept(view, partition));
+                IntStream.range(0, view.topic().partitionCount())
+                        .forEach(partition -> action.accept(view.topic(), partition));
             }
         }
         for (TopicImage topic : image.relocatedTopics()) {
             if (!topic.isView() && pattern.matches(topic.name())) {
                 topic.relocations().forEach(one -> {
-                    if (one.home().storedAs() != one.partition()) {
+                    if (one.hasMoved()) {
                         action.accept(topic, one.partition());
                     }
                 });

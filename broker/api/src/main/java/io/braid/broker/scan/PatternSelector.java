@@ -42,10 +42,7 @@ final class PatternSelector implements LogOrderReader.Topics {
 
     /** Returns whether a partition exists, and has its records in log order under its own number. */
     static boolean isScanned(TopicImage topic, int partition) {
-        return partition < topic.partitionCount()
-                && topic.storedAs(partition) == partition
-                && !topic.isView()
-                && !topic.internal();
+        return partition < topic.partitionCount() && !topic.hasMoved(partition) && topic.storesUserRecords();
     }
 
     private boolean find(long idMsb, long idLsb) {

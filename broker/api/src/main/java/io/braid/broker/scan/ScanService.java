@@ -47,7 +47,7 @@ public record ScanService(
         if (!authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())) {
             return Errors.TOPIC_AUTHORIZATION_FAILED;
         }
-        if (topic.isView() || topic.internal()) {
+        if (!topic.storesUserRecords()) {
             return Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
         }
         // The client may know of partitions that this broker's metadata lacks, and must not skip their batches.

@@ -1,10 +1,10 @@
 package io.braid.broker.topic;
 
+import io.braid.image.CopyKey;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Describes this broker's log directories and their contents. Thread-safe and non-blocking. */
@@ -25,9 +25,6 @@ public interface LogDirs {
         }
     }
 
-    /** A partition identified by topic id and the number under which its shard stores it. */
-    record Partition(Uuid topicId, int partition) {}
-
     /**
      * A partition with stored data.
      *
@@ -35,7 +32,7 @@ public interface LogDirs {
      * @param logStartOffset the offset of its first record
      * @param nextOffset the log end offset
      */
-    record Stored(Partition partition, long sizeBytes, long logStartOffset, long nextOffset) {}
+    record Stored(CopyKey partition, long sizeBytes, long logStartOffset, long nextOffset) {}
 
     /** Returns the directories in configuration order; never empty. */
     List<Directory> directories();
@@ -48,7 +45,7 @@ public interface LogDirs {
      *
      * @param wanted partitions of the shard
      */
-    CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted);
+    CompletableFuture<List<Stored>> stored(int shardId, List<CopyKey> wanted);
 
     /**
      * Visits all stored partitions of a shard, grouped by topic, on another thread. If the visitor throws an exception,

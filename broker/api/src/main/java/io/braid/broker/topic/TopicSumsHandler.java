@@ -5,9 +5,9 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.access.DescribableTopics;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.broker.topic.LogDirs.Partition;
 import io.braid.broker.topic.LogDirs.Stored;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
@@ -89,7 +89,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
         /** The index in {@code sums} for each topic. */
         private final Map<Uuid, Integer> sumOf = new HashMap<>();
         /** The partitions that this broker leads, by shard. */
-        private final Map<Integer, List<Partition>> ledHere = new HashMap<>();
+        private final Map<Integer, List<CopyKey>> ledHere = new HashMap<>();
 
         TopicRange(ClusterImage image, TopicSumsRequest request) {
             this.image = image;
@@ -143,7 +143,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
             for (int partition = from; partition < to; partition++) {
                 if (image.shardOf(topic, partition).leader() == nodeId) {
                     ledHere.computeIfAbsent(topic.shardOf(partition), shard -> new ArrayList<>())
-                            .add(new Partition(topic.id(), topic.storedAs(partition)));
+                            .add(topic.homeOf(partition));
                 }
             }
         }

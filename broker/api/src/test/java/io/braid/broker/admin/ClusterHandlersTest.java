@@ -6,6 +6,7 @@ import io.braid.broker.handler.MetadataFeature;
 import io.braid.broker.topic.LogDirs;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
+import io.braid.image.CopyKey;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -508,9 +509,9 @@ class ClusterHandlersTest {
             }
 
             @Override
-            public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
+            public CompletableFuture<List<Stored>> stored(int shardId, List<CopyKey> wanted) {
                 List<Stored> found = new ArrayList<>();
-                Partition key = new Partition(topic.id(), partition);
+                CopyKey key = new CopyKey(topic.id(), partition);
                 if (topic.shardOf(partition) == shardId && (wanted.isEmpty() || wanted.contains(key))) {
                     found.add(new Stored(key, size, 0, 0));
                 }

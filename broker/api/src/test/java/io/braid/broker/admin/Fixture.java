@@ -15,6 +15,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.LocalController;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.ResourceName;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Api;
@@ -227,7 +228,7 @@ public class Fixture implements MetadataSource {
         }
 
         @Override
-        public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
+        public CompletableFuture<List<Stored>> stored(int shardId, List<CopyKey> wanted) {
             return CompletableFuture.completedFuture(List.of());
         }
     }

@@ -8,6 +8,7 @@ import io.braid.broker.topic.TopicSumsHandler;
 import io.braid.controller.Command;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.CopyKey;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.DeletePrefixResponse;
@@ -107,7 +108,7 @@ class PrefixHandlersTest {
             }
 
             @Override
-            public CompletableFuture<List<Stored>> stored(int shardId, List<Partition> wanted) {
+            public CompletableFuture<List<Stored>> stored(int shardId, List<CopyKey> wanted) {
                 return CompletableFuture.completedFuture(wanted.stream()
                         .map(partition -> new Stored(partition, 42, 4, 10))
                         .toList());

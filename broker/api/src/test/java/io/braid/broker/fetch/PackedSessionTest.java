@@ -250,7 +250,7 @@ class PackedSessionTest {
     /** Returns the partitions in the response to an incremental fetch. */
     private Set<Integer> round() {
         Set<Integer> reported = new HashSet<>();
-        FetchParams params = new FetchParams(true, false, false, 0, 1, 0, name -> true, prefix -> true, "", "", false);
+        FetchParams params = new FetchParams(true, false, false, 0, 1, 0, name -> true, view -> true, "", "", false);
         new FetchRound(
                         service,
                         session,

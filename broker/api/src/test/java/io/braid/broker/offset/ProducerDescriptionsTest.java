@@ -28,7 +28,9 @@ class ProducerDescriptionsTest {
 
     private List<PartitionResponse> describe() {
         ProducerDescriptions descriptions = new ProducerDescriptions(requested, known);
-        return requested.stream().map(one -> descriptions.apply(one.partition)).toList();
+        return requested.stream()
+                .map(one -> descriptions.apply(one.partition()))
+                .toList();
     }
 
     private static Errors error(PartitionResponse partition) {

@@ -2,8 +2,16 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.peer.OffsetRangesRequest;
+import io.braid.broker.peer.OffsetRangesResponse;
+import io.braid.broker.peer.ReplicationApis;
 import io.braid.controller.MoveStep;
+import io.braid.image.ClusterImage;
 import io.braid.image.Location;
+import io.braid.protocol.network.ProtocolClient;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,6 +121,28 @@ class PartitionMoveTest {
             send(producer, "deleted", "d");
         }
         assertThat(read("deleted")).extracting(ConsumerRecord::offset).containsExactly(3L);
+    }
+
+    @Test
+    void peersReceiveTheOffsetRangeOfTheNewHome() throws Exception {
+        cluster.createTopic("range", 1, Map.of());
+        moves.move("range", 0);
+        try (var producer = producer(client())) {
+            send(producer, "range", "a", "b", "c");
+        }
+        ClusterImage image = moves.image();
+        var request = new OffsetRangesRequest(
+                image.clusterId(),
+                List.of(new OffsetRangesRequest.Partition(
+                        image.topic("range").orElseThrow().id(), 0)));
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try {
+            Waits.await("the range").untilAsserted(() -> assertThat(
+                            sendToPeer(leaderOf("range"), request, group).ranges())
+                    .containsExactly(new OffsetRangesResponse.Range(0, 3)));
+        } finally {
+            var unused = group.shutdownGracefully();
+        }
     }
 
     @Test
@@ -246,5 +276,20 @@ class PartitionMoveTest {
             }
         }
         return records;
+    }
+
+    private static OffsetRangesResponse sendToPeer(int broker, OffsetRangesRequest request, EventLoopGroup group)
+            throws Exception {
+        int port = moves.image()
+                .broker(broker)
+                .flatMap(found -> found.endpoint(ReplicationApis.LISTENER))
+                .orElseThrow()
+                .port();
+        try (ProtocolClient peer = ProtocolClient.connect("127.0.0.1", port, ReplicationApis.CATALOG, group)
+                .get()) {
+            return (OffsetRangesResponse)
+                    peer.send(ReplicationApis.OFFSET_RANGES, (short) 0, request, Duration.ofSeconds(30))
+                            .get();
+        }
     }
 }

@@ -3,12 +3,14 @@ package io.braid.broker.queue;
 import io.braid.broker.queue.read.QueueLog;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.view.TopicNames;
 import io.braid.broker.view.ViewReader;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
@@ -64,14 +66,11 @@ final class QueueReads {
             return CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception());
         }
         Attempt<T> attempt = new Attempt<>(request, topic, read);
-        shards.read(
-                topic.shardOf(request.id().partition()),
-                (snapshots, removal) -> attempt.take(snapshots),
-                attempt::dispatch);
+        shards.read(attempt.shardId(), (snapshots, removal) -> attempt.take(snapshots), attempt::dispatch);
         return attempt.result;
     }
 
-    private final class Attempt<T> {
+    private final class Attempt<T> extends ResolvedPartition {
         final CompletableFuture<T> result = new CompletableFuture<>();
         private final ColdPartitions cold = new ColdPartitions();
         private final Request request;
@@ -81,6 +80,7 @@ final class QueueReads {
         private QueueLog log;
 
         Attempt(Request request, TopicImage topic, Read<T> read) {
+            super(topic, request.id().partition());
             this.request = request;
             this.topic = topic;
             this.read = read;
@@ -91,17 +91,11 @@ final class QueueReads {
                 request.watch().arm();
             }
             if (topic.isView()) {
-                ViewReader reader = new ViewReader(shards.runtime(), shards, image, names, topic, request.committed());
-                onSnapshot(snapshots.sharedLog(topic.id(), -1, request.fromOffset(), reader::at, request.watch()));
+                ViewReader reader = new ViewReader(
+                        shards.runtime(), shards, image, names, new ViewImage(topic), request.committed());
+                onSnapshot(snapshots.sharedLog(topicId(), -1, request.fromOffset(), reader::at, request.watch()));
             } else {
-                snapshots.take(
-                        topic.id(),
-                        topic.storedAs(request.id().partition()),
-                        -1,
-                        false,
-                        request.watch(),
-                        cold,
-                        this::onSnapshot);
+                takeStored(snapshots, -1, false, request.watch(), cold, this::onSnapshot);
             }
         }
 

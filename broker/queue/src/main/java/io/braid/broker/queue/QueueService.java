@@ -41,6 +41,7 @@ import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
@@ -318,17 +319,17 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
 
     @Override
     public CompletableFuture<byte[]> suspend(Uuid topicId, Location source) {
-        suspensions.add(topicId, source.storedAs());
+        suspensions.add(CopyKey.at(topicId, source));
         return hasStatePartition(source.shardId())
                 ? call(
                         source.shardId(),
-                        core -> CarriedQueues.encode(core.moves().export(topicId, source.storedAs())))
+                        core -> CarriedQueues.encode(core.moves().export(CopyKey.at(topicId, source))))
                 : CompletableFuture.completedFuture(new byte[0]);
     }
 
     @Override
     public void resume(Uuid topicId, Location source) {
-        suspensions.remove(topicId, source.storedAs());
+        suspensions.remove(CopyKey.at(topicId, source));
         metadataChanged.set(true);
     }
 
@@ -338,9 +339,9 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.completedFuture(state)
-                .thenApply(bytes -> CarriedQueues.decode(bytes, topicId, copy.storedAs()))
+                .thenApply(bytes -> CarriedQueues.decode(bytes, CopyKey.at(topicId, copy)))
                 .thenCompose(
-                        queues -> call(copy.shardId(), core -> core.moves().replace(topicId, copy.storedAs(), queues)))
+                        queues -> call(copy.shardId(), core -> core.moves().replace(CopyKey.at(topicId, copy), queues)))
                 .thenAccept(error -> {
                     if (error.isFailure()) {
                         throw error.exception();

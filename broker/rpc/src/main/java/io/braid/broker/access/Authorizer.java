@@ -1,6 +1,8 @@
 package io.braid.broker.access;
 
 import io.braid.image.ResourceName;
+import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
@@ -50,6 +52,25 @@ public interface Authorizer {
      */
     default boolean allowsOnPrefix(Caller caller, AclOperation operation, ResourceType type, String prefix) {
         return allows(caller, operation, type, prefix);
+    }
+
+    /**
+     * Returns whether {@code caller} may read the topics that a view covers, which reading the view requires in addition to
+     * READ on its own name. Returns true for any other topic.
+     */
+    default boolean allowsReadOfCovered(Caller caller, TopicImage topic) {
+        Optional<ViewImage> view = topic.asView();
+        return view.isEmpty()
+                || allowsOnPrefix(
+                        caller,
+                        AclOperation.READ,
+                        ResourceType.TOPIC,
+                        view.get().prefix());
+    }
+
+    /** Returns whether {@code caller} may read the records of a topic, which may be a view. */
+    default boolean allowsRead(Caller caller, TopicImage topic) {
+        return allowsOnTopic(caller, AclOperation.READ, topic.name()) && allowsReadOfCovered(caller, topic);
     }
 
     /**

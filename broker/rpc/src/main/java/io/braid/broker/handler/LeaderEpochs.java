@@ -29,6 +29,6 @@ public final class LeaderEpochs {
 
     /** Returns the leader epoch of a partition as clients see it. */
     public static int of(ClusterImage image, TopicImage topic, int partition) {
-        return image.shardOf(topic, partition).leaderEpoch() + topic.epochOffset(partition);
+        return topic.leaderEpoch(partition, image.shardOf(topic, partition).leaderEpoch());
     }
 }

@@ -37,7 +37,7 @@ public final class PartitionLeaderHints {
         return of(image, topic.shardOf(partition), ctx.listener())
                 .map(hint -> new Hint(
                         hint.leaderId(),
-                        hint.leaderEpoch() + topic.epochOffset(partition),
+                        topic.leaderEpoch(partition, hint.leaderEpoch()),
                         hint.host(),
                         hint.port(),
                         hint.rack()));

@@ -1,7 +1,6 @@
 package io.braid.broker.cleaner;
 
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.move.CopyKey;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.SurvivorsRequest;
@@ -9,6 +8,7 @@ import io.braid.broker.peer.SurvivorsResponse;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;

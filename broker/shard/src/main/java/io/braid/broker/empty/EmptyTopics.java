@@ -159,9 +159,7 @@ public final class EmptyTopics implements AutoCloseable {
     }
 
     private static long retentionMs(ClusterImage image, TopicImage topic) {
-        return topic.internal()
-                        || topic.isView()
-                        || topic.isMirrored()
+        return !topic.isWritable()
                         || RetentionPause.covers(image, topic)
                         || topic.relocations().activeCount() > 0
                 ? Long.MAX_VALUE

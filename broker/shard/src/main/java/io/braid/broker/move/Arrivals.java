@@ -9,7 +9,7 @@ import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.MetadataFence;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.image.ClusterImage;
-import io.braid.image.Location;
+import io.braid.image.CopyKey;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +65,7 @@ final class Arrivals {
     }
 
     void handle(MoveRequest request, Consumer<MoveResponse> respond, long nowMs) {
-        CopyKey key = new CopyKey(request.topicId(), request.location().storedAs());
+        CopyKey key = CopyKey.at(request.topicId(), request.location());
         if (host.leaderEpoch() < 0 || !host.replica().settled()) {
             respond.accept(new MoveResponse(Errors.NOT_LEADER_OR_FOLLOWER));
         } else if (request.chunk().isEmpty()) {
@@ -159,9 +159,8 @@ final class Arrivals {
         }
         CompletableFuture<Void> joined =
                 CompletableFuture.allOf(writers.stream().map(host::join).toArray(CompletableFuture<?>[]::new));
-        CompletableFuture<Void> stored = environment
-                .carried()
-                .replace(key.topicId(), new Location(host.shardId(), key.storedAs()), handover.state());
+        CompletableFuture<Void> stored =
+                environment.carried().replace(key.topicId(), key.locationIn(host.shardId()), handover.state());
         host.then(
                 CompletableFuture.allOf(joined, handover.state().length == 0 ? stored : host.flushedAfter(stored)),
                 (result, nowMs) -> {

@@ -1,5 +1,6 @@
 package io.braid.broker.move;
 
+import io.braid.image.CopyKey;
 import io.braid.log.table.ProducerState;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;

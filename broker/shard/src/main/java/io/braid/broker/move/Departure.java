@@ -9,6 +9,7 @@ import io.braid.broker.peer.MoveResponse;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Relocation;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
@@ -253,7 +254,7 @@ final class Departure extends MoveTask {
                             end,
                             logStart,
                             position.copy().endOffset(),
-                            leaderEpoch + relocation.epochOffset(),
+                            relocation.leaderEpoch(leaderEpoch),
                             batches,
                             false,
                             handover.filter(last -> end == position.endOffset()));

@@ -3,6 +3,7 @@ package io.braid.broker.move;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.controller.MoveStep;
+import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class LeftoverCleanup extends MoveTask {
         String topic = topicName();
         if (!leftover.isViewed()) {
             deleteBelow(Long.MAX_VALUE, nowMs);
-        } else if (environment.image().views().stream().noneMatch(view -> view.covers(topic))) {
+        } else if (environment.image().viewCovering(topic).isEmpty()) {
             submit(new MoveStep.ForgetViews());
         } else {
             // A failed response has the offset 0, and the next cleanup asks again.

@@ -2,6 +2,7 @@ package io.braid.broker.move;
 
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
@@ -64,7 +65,7 @@ abstract class MoveTask {
     }
 
     final Location location() {
-        return new Location(host.shardId(), key.storedAs());
+        return key.locationIn(host.shardId());
     }
 
     /** Returns the copy's row, or -1 if it has none. A row number is valid only within one step. */

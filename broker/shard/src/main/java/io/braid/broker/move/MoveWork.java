@@ -1,6 +1,7 @@
 package io.braid.broker.move;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.ImageChanges;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
@@ -47,9 +48,9 @@ public final class MoveWork {
         Relocations before = now.isEmpty() ? active.remove(topicId) : active.put(topicId, now);
         now.difference(before == null ? Relocations.NONE : before, (old, current) -> {
             List<Location> work = workOf(current);
-            work.forEach(copy -> of(copy.shardId()).add(new CopyKey(topicId, copy.storedAs())));
+            work.forEach(copy -> of(copy.shardId()).add(CopyKey.at(topicId, copy)));
             workOf(old).stream().filter(copy -> !work.contains(copy)).forEach(copy -> of(copy.shardId())
-                    .remove(new CopyKey(topicId, copy.storedAs())));
+                    .remove(CopyKey.at(topicId, copy)));
             Stream.of(old, current)
                     .filter(relocation -> relocation != null && relocation.isActive())
                     .flatMap(relocation -> relocation.locations().stream())

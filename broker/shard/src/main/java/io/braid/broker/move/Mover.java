@@ -3,6 +3,7 @@ package io.braid.broker.move;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
 import io.braid.log.index.PartitionKey;
@@ -89,7 +90,7 @@ public final class Mover {
 
     private void start(CopyKey key, ClusterImage image, long nowMs) {
         Relocation relocation = key.relocationIn(image).orElse(null);
-        Location here = new Location(host.shardId(), key.storedAs());
+        Location here = key.locationIn(host.shardId());
         if (relocation == null || departures.containsKey(key) || cleanups.containsKey(key)) {
             return;
         }

@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.move.CopyKey;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.move.MoveHost;
 import io.braid.broker.move.Mover;
@@ -10,6 +9,7 @@ import io.braid.broker.shard.replica.MovedPartitions;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
+import io.braid.image.CopyKey;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.table.PartitionTable;

@@ -642,30 +642,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
             take(topicId, storedAs, -1, false, null, cold, receiver);
         }
 
-        /** Like the other overload, for a partition whose leader epoch exceeds that of the shard by an offset. */
-        default void take(
-                Uuid topicId,
-                int storedAs,
-                int epochOffset,
-                int clientLeaderEpoch,
-                boolean fromFollower,
-                FetchInterest interest,
-                ColdPartitions cold,
-                Consumer<PartitionSnapshot> receiver) {
-            if (epochOffset == 0) {
-                take(topicId, storedAs, clientLeaderEpoch, fromFollower, interest, cold, receiver);
-            } else {
-                take(
-                        topicId,
-                        storedAs,
-                        -1,
-                        fromFollower,
-                        interest,
-                        cold,
-                        now -> receiver.accept(now.withEpochOffset(epochOffset, clientLeaderEpoch)));
-            }
-        }
-
         /**
          * Returns the leader's state of the shard's entire log. A non-null {@code interest} stays registered for all
          * commits.

@@ -1,14 +1,13 @@
 package io.braid.broker.view;
 
 import io.braid.broker.config.ViewRecords;
-import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.remote.NotCachedException;
@@ -35,7 +34,7 @@ public final class ViewReader {
     private final ShardAccess shards;
     private final Supplier<ClusterImage> image;
     private final TopicNames names;
-    private final TopicImage view;
+    private final ViewImage view;
     private final boolean committed;
     private LogOrderReader log = new LogOrderReader();
 
@@ -65,7 +64,7 @@ public final class ViewReader {
             ShardAccess shards,
             Supplier<ClusterImage> image,
             TopicNames names,
-            TopicImage view,
+            ViewImage view,
             boolean committed) {
         this.runtime = runtime;
         this.shards = shards;
@@ -75,30 +74,12 @@ public final class ViewReader {
         this.committed = committed;
     }
 
-    /**
-     * Returns the leader's snapshot of a partition of a view, for a one-off read. Must be called on the thread of the
-     * partition's shard.
-     */
-    public static PartitionSnapshot snapshot(
-            Shards shards,
-            Supplier<ClusterImage> image,
-            Shards.Snapshots snapshots,
-            TopicImage view,
-            int clientLeaderEpoch) {
-        return snapshots.sharedLog(
-                view.id(),
-                clientLeaderEpoch,
-                0,
-                new ViewReader(shards.runtime(), shards, image, new TopicNames(0), view, false)::at,
-                null);
-    }
-
     /** Returns whether this reader is for the same view, with the same configuration and isolation level. */
     public boolean reads(TopicImage topic, boolean committedOnly) {
         return committed == committedOnly
-                && view.idMsb() == topic.idMsb()
-                && view.idLsb() == topic.idLsb()
-                && view.configs().equals(topic.configs());
+                && view.topic().idMsb() == topic.idMsb()
+                && view.topic().idLsb() == topic.idLsb()
+                && view.topic().configs().equals(topic.configs());
     }
 
     /** Returns the view's records in a snapshot of the shard's log, as this client sees them. */
@@ -263,11 +244,11 @@ public final class ViewReader {
     }
 
     private ViewMark mark(SharedLogSnapshot sharedLog) {
-        return sharedLog.marks().of(view.id());
+        return sharedLog.marks().of(view.topic().id());
     }
 
     boolean isAsStored() {
-        return ViewRecords.of(view) == ViewRecords.AS_STORED;
+        return ViewRecords.of(view.topic()) == ViewRecords.AS_STORED;
     }
 
     LogOrderReader log() {

@@ -4,7 +4,7 @@ import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.Relocations;
-import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
 import java.nio.charset.StandardCharsets;
@@ -39,10 +39,10 @@ final class ViewTopics implements LogOrderReader.Topics {
     private int lastAt;
     private boolean lastShown;
 
-    ViewTopics(ClusterImage image, TopicNames.OfShard names, TopicImage view) {
+    ViewTopics(ClusterImage image, TopicNames.OfShard names, ViewImage view) {
         this.image = image;
         this.names = names;
-        this.prefix = view.viewOf().getBytes(StandardCharsets.UTF_8);
+        this.prefix = view.prefix().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

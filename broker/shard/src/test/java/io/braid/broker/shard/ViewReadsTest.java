@@ -15,6 +15,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Relocation;
 import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.index.PartitionKey;
@@ -53,7 +54,12 @@ class ViewReadsTest {
                 List.of(NewTopic.of(VIEW, "all", 1, 2, Map.of(TopicImage.VIEW_OF, "t"))), new PoolPolicy(1, 2), false));
         TopicImage view = brokers.controller.image().topic(VIEW).orElseThrow();
         reader = new ViewReader(
-                NodeRuntime.SYSTEM, brokers.leader, brokers.controller::image, new TopicNames(), view, true);
+                NodeRuntime.SYSTEM,
+                brokers.leader,
+                brokers.controller::image,
+                new TopicNames(),
+                new ViewImage(view),
+                true);
     }
 
     @AfterEach
@@ -118,7 +124,7 @@ class ViewReadsTest {
                 brokers.leader,
                 () -> image,
                 new TopicNames(),
-                real.topic(VIEW).orElseThrow(),
+                new ViewImage(real.topic(VIEW).orElseThrow()),
                 true);
         PartitionSnapshot snapshot = snapshot();
         assertThat(snapshot.view().orElseThrow().stableOffset(snapshot.highWatermark()))
@@ -155,7 +161,12 @@ class ViewReadsTest {
         brokers.apply();
         TopicImage view = brokers.controller.image().topic(VIEW).orElseThrow();
         reader = new ViewReader(
-                NodeRuntime.SYSTEM, brokers.leader, brokers.controller::image, new TopicNames(), view, true);
+                NodeRuntime.SYSTEM,
+                brokers.leader,
+                brokers.controller::image,
+                new TopicNames(),
+                new ViewImage(view),
+                true);
         write(TestBatches.plain(0, 3, 2));
         CompletableFuture<Errors> moved = new CompletableFuture<>();
         brokers.leader.moveLogStart(brokers.shard, TestBatches.TOPIC, 0, 1, (error, start) -> moved.complete(error));

@@ -13,6 +13,7 @@ import io.braid.image.Placements;
 import io.braid.image.Relocation;
 import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
@@ -152,7 +153,12 @@ class MovedPartitionViewTest {
         all.put(TopicImage.VIEW_OF, "own");
         TopicImage view = new TopicImage(new Uuid(3, 3), "view", 1, false, PLACEMENT, Configs.of(all));
         return new ViewReader(
-                        NodeRuntime.SYSTEM, (shardId, read, onDone) -> onDone.run(), () -> image, names, view, false)
+                        NodeRuntime.SYSTEM,
+                        (shardId, read, onDone) -> onDone.run(),
+                        () -> image,
+                        names,
+                        new ViewImage(view),
+                        false)
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

@@ -12,6 +12,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
@@ -170,7 +171,7 @@ class ViewScanTest {
     }
 
     private static ViewTopics topics() {
-        return new ViewTopics(IMAGE, new TopicNames(0).of(0, IMAGE), VIEW);
+        return new ViewTopics(IMAGE, new TopicNames(0).of(0, IMAGE), new ViewImage(VIEW));
     }
 
     private ViewEnds ends(ViewMark mark, long budgetBytes) {

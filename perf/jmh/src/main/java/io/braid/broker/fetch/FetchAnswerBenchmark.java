@@ -1,6 +1,10 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.image.Configs;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
 import io.braid.jmh.BenchmarkBatches;
 import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;
@@ -36,6 +40,8 @@ public class FetchAnswerBenchmark {
     private static final int BATCHES = 32;
     private static final short VERSION = 17;
     private static final Uuid TOPIC = new Uuid(TemporaryLog.TOPIC_MSB, TemporaryLog.TOPIC_LSB);
+    private static final TopicImage IMAGE =
+            new TopicImage(TOPIC, "t", PARTITIONS, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
 
     private final Api api = ApiCatalog.builder()
             .kafka(ApiKeys.FETCH)
@@ -87,7 +93,7 @@ public class FetchAnswerBenchmark {
         }
         List<FetchPartition> ready = session.takeReady();
         for (FetchPartition p : ready) {
-            p.locate(TOPIC, 0, Errors.NONE);
+            p.locate(IMAGE, TOPIC);
             p.onSnapshot(snapshot(p.key().partition()), false);
         }
         hot = FetchReader.allHot(ready);

@@ -1,6 +1,10 @@
 package io.braid.broker.produce;
 
 import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.image.Configs;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
 import io.braid.jmh.BenchmarkBatches;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -19,6 +23,8 @@ public class ProduceCheckBenchmark {
 
     private final TopicRules.Settings settings = new TopicRules.Settings(RULES, 1);
     private final Uuid topic = new Uuid(1, 2);
+    private final TopicImage image =
+            new TopicImage(topic, "t", 4, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
     private final ProduceRequestData.PartitionProduceData sent = new ProduceRequestData.PartitionProduceData()
             .setIndex(3)
             .setRecords(MemoryRecords.readableRecords(BenchmarkBatches.idempotent(16, 1000)));
@@ -26,7 +32,7 @@ public class ProduceCheckBenchmark {
     @Benchmark
     public PartitionAppend check() {
         PartitionProduce partition = new PartitionProduce(sent, false);
-        partition.routeTo(topic, 1, 0, settings);
+        partition.routeTo(image, topic, settings);
         if (!partition.mustDecompress()) {
             partition.check(true, true, null, false, 1_700_000_000_000L);
         }

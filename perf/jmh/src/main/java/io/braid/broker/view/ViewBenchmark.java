@@ -9,6 +9,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.jmh.BenchmarkBatches;
 import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;
@@ -65,7 +66,7 @@ public class ViewBenchmark {
         }
         TopicImage view = new TopicImage(
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
-        reader = new ViewReader(NodeRuntime.SYSTEM, null, () -> image, new TopicNames(), view, false);
+        reader = new ViewReader(NodeRuntime.SYSTEM, null, () -> image, new TopicNames(), new ViewImage(view), false);
         whole = new SharedLogSnapshot(
                 0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
     }

@@ -28,11 +28,8 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image) {
     /** Returns the shards to which the partitions of a point's topic have moved since. */
     static Set<Integer> destinations(TopicImage atPoint, TopicImage now) {
         Set<Integer> shards = new HashSet<>();
-        now.relocations().difference(atPoint.relocations(), (was, moved) -> {
-            if (moved != null
-                    && moved.partition() < atPoint.partitionCount()
-                    && moved.home().storedAs()
-                            != (was == null ? moved.partition() : was.home().storedAs())) {
+        now.relocations().forEachSwitched(atPoint.relocations(), moved -> {
+            if (moved.partition() < atPoint.partitionCount()) {
                 shards.add(moved.home().shardId());
             }
         });

@@ -10,6 +10,7 @@ import io.braid.broker.peer.RestoreWriteRequest.GroupOffset;
 import io.braid.broker.peer.RestoreWriteResponse;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.broker.shard.MirrorShardAccess;
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
@@ -95,11 +96,8 @@ record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinato
                     topic.name() + "-" + chunk.partition() + " has an invalid batch at offset " + batches.endOffset()
                             + ": " + batches.defect().get());
         }
-        return new PartitionCopy(
-                        topic.id(),
-                        topic.storedAs(chunk.partition()),
-                        batches,
-                        node.settings().of(image, topic).minInsyncReplicas())
+        return new ResolvedPartition(topic, chunk.partition())
+                .newCopy(batches, node.settings().of(image, topic).minInsyncReplicas())
                 .logStart(chunk.logStartOffset())
                 .skipTo(chunk.minEndOffset());
     }

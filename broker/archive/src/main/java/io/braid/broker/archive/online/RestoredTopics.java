@@ -14,6 +14,7 @@ import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
+import io.braid.image.ViewImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,7 +99,9 @@ record RestoredTopics(RestoreNode node) {
                     "the name " + name + " belongs to an internal topic or a mirror link; choose another with --to");
         }
         Uuid id = selection.restore().idFor(source);
-        Configs configs = source.isView() ? viewConfigs(selection.spec(), source) : configs(selection, source);
+        Configs configs = source.asView()
+                .map(view -> viewConfigs(selection.spec(), view))
+                .orElseGet(() -> configs(selection, source));
         TopicImage created = new TopicImage(id, name, source.partitionCount(), false, source.placements(), configs);
         boolean compacted = node.settings().of(selection.live(), created).compact();
         return new NewTopic(
@@ -126,11 +129,11 @@ record RestoredTopics(RestoreNode node) {
         return Configs.of(configs);
     }
 
-    private static Configs viewConfigs(RestoreSpec spec, TopicImage view) {
-        return spec.scope().contains(TopicScope.prefix(view.viewOf()))
-                ? Configs.of(Map.of(TopicImage.VIEW_OF, spec.targetName(view.viewOf())))
-                        .over(view.configs())
-                : view.configs();
+    private static Configs viewConfigs(RestoreSpec spec, ViewImage view) {
+        return spec.scope().contains(TopicScope.prefix(view.prefix()))
+                ? Configs.of(Map.of(TopicImage.VIEW_OF, spec.targetName(view.prefix())))
+                        .over(view.topic().configs())
+                : view.topic().configs();
     }
 
     void pauseRetention(Stream<Uuid> topicIds) throws IOException {

@@ -1,6 +1,5 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Preconditions;
@@ -28,7 +27,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** The routes that read and write records. Thread-safe. */
 public final class RecordRoutes {
@@ -83,7 +81,7 @@ public final class RecordRoutes {
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
         boolean all = call.query().text("partition", "").isEmpty();
         Caller caller = call.caller();
-        if (!mayRead(caller, topic)) {
+        if (!cluster.authorizer().allowsRead(caller, topic)) {
             throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
         }
         RecordQuery query = RecordQuery.of(call.query(), topic, tag, last);
@@ -100,18 +98,11 @@ public final class RecordRoutes {
                         .topic(topic.id())
                         .map(now -> all && now.partitionCount() != topic.partitionCount())
                         .orElse(true),
-                () -> mayRead(caller, topic)));
+                () -> cluster.authorizer().allowsRead(caller, topic)));
     }
 
     private ScanSource scanSource(Call call, TopicImage topic, RecordQuery query) {
         return new ScanSource(call.client(), cluster, topic, query.selection());
-    }
-
-    private boolean mayRead(Caller caller, TopicImage topic) {
-        Authorizer authorizer = cluster.authorizer();
-        return authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())
-                && (!topic.isView()
-                        || authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf()));
     }
 
     private static String recreated(String topic) {

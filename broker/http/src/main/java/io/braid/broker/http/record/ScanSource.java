@@ -53,7 +53,7 @@ final class ScanSource {
         this.shards = topic.withRelocations(Relocations.NONE).shardIds().stream()
                 .filter(shard -> !cluster.image().wasRemoved(shard))
                 .toList();
-        if (topic.isView() || topic.internal()) {
+        if (!topic.storesUserRecords()) {
             throw unsupported("it is a view or an internal topic");
         }
         if (shards.isEmpty() || shards.size() > RecordQuery.MAX_PARTITIONS) {

@@ -13,6 +13,7 @@ import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ final class TopicList {
         out.writeStringField("name", topic.name());
         out.writeNumberField("partitions", topic.partitionCount());
         if (topic.isView()) {
-            out.writeStringField("view", topic.viewOf());
+            out.writeStringField("view", new ViewImage(topic).prefix());
         }
         if (topic.internal()) {
             out.writeBooleanField("internal", true);

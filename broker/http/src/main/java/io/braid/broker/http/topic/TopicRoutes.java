@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.page.TopicSum;
 import java.util.List;
 import java.util.Optional;
@@ -92,12 +93,12 @@ public final class TopicRoutes {
                     "replicationFactor",
                     image.shardOf(topic, 0).settledReplicas().size());
             if (topic.isView()) {
-                out.writeStringField("view", topic.viewOf());
+                out.writeStringField("view", new ViewImage(topic).prefix());
             }
             if (topic.internal()) {
                 out.writeBooleanField("internal", true);
             }
-            if (stored.isPresent() && !topic.isView() && !topic.internal()) {
+            if (stored.isPresent() && topic.storesUserRecords()) {
                 out.writeNumberField("records", stored.get().records());
                 out.writeNumberField("bytes", stored.get().bytes());
             }

@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Paging;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import java.util.ArrayList;
@@ -172,10 +173,11 @@ final class TopicTree {
                 if (level.topics() >= 0 || stored != null) {
                     out.writeNumberField("topics", level.topics() >= 0 ? level.topics() : stored.topics());
                 }
-                Optional<TopicImage> view =
-                        image.topic(level.text()).filter(topic -> level.isTopic() && topic.isView());
+                Optional<ViewImage> view = image.topic(level.text())
+                        .filter(topic -> level.isTopic())
+                        .flatMap(TopicImage::asView);
                 if (view.isPresent()) {
-                    out.writeStringField("view", view.get().viewOf());
+                    out.writeStringField("view", view.get().prefix());
                 }
                 if (level.partitions() >= 0 || stored != null) {
                     out.writeNumberField(

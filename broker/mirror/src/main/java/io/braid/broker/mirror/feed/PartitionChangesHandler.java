@@ -64,7 +64,7 @@ final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesR
                 .map(ShardImage::id)
                 .collect(Collectors.toSet());
         Predicate<TopicImage> affected =
-                topic -> !topic.internal() && !topic.isView() && !Collections.disjoint(offline, topic.shardIds());
+                topic -> topic.storesUserRecords() && !Collections.disjoint(offline, topic.shardIds());
         boolean needed = !offline.isEmpty()
                 && prefixes.stream().anyMatch(prefix -> image.firstTopicWithShape(prefix, affected)
                         .isPresent());

@@ -108,7 +108,7 @@ final class AclChanges {
     }
 
     private Optional<TopicImage> localTopic(TopicScope scope) {
-        Predicate<TopicImage> isLocal = topic -> !topic.internal() && !topic.isView() && !link.created(topic);
+        Predicate<TopicImage> isLocal = topic -> topic.storesUserRecords() && !link.created(topic);
         return scope.prefixed()
                 ? image.firstTopicWithShape(scope.name(), isLocal)
                 : image.topic(scope.name()).filter(isLocal);

@@ -14,7 +14,7 @@ import io.braid.broker.peer.OffsetRangesResponse;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
-import io.braid.broker.shard.PartitionReads;
+import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
@@ -37,7 +37,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Routes a driver's requests to leaders and coordinators, and serves the requests of other drivers. Thread-safe. */
 final class ClusterOffsets implements OffsetTarget {
@@ -166,9 +165,6 @@ final class ClusterOffsets implements OffsetTarget {
 
     // ---- the serving side. A failure yields an empty list, which the driver retries.
 
-    /** A partition and its index in the request. */
-    private record Wanted(int index, Partition partition) {}
-
     private CompletableFuture<List<Range>> serve(OffsetRangesRequest request) {
         ClusterImage image = node.metadata().image();
         if (!request.clusterId().equals(image.clusterId())) {
@@ -176,27 +172,15 @@ final class ClusterOffsets implements OffsetTarget {
         }
         List<Partition> partitions = request.partitions();
         AtomicReferenceArray<Range> found = new AtomicReferenceArray<>(partitions.size());
-        PartitionReads<Wanted> reads = new PartitionReads<>();
+        LeaderSnapshots.Batch reads = new LeaderSnapshots(node.shards(), node.metadata()::image).batch();
         for (int i = 0; i < partitions.size(); i++) {
-            Wanted wanted = new Wanted(i, partitions.get(i));
-            int partition = wanted.partition().partition();
             found.set(i, Range.UNKNOWN);
-            image.topic(wanted.partition().topicId())
-                    .filter(topic -> partition < topic.partitionCount())
-                    .ifPresent(topic -> reads.add(topic.shardOf(partition), wanted));
+            reads.add(i, partitions.get(i).topicId(), partitions.get(i).partition());
         }
-        CompletableFuture<Void> captured = new CompletableFuture<>();
-        reads.start(
-                node.shards(),
-                false,
-                (snapshots, one, cold) -> snapshots.take(
-                        one.partition().topicId(), one.partition().partition(), -1, false, null, cold, snapshot -> {
-                            if (snapshot.error() == Errors.NONE && snapshot.settled()) {
-                                found.set(one.index(), new Range(snapshot.logStartOffset(), snapshot.highWatermark()));
-                            }
-                        }),
-                () -> captured.complete(null));
-        return orEmpty(captured.thenRunAsync(reads::loadCold, node.background())
+        return orEmpty(reads.forEachSettled(
+                        node.background(),
+                        (snapshot, index) ->
+                                found.set(index, new Range(snapshot.logStartOffset(), snapshot.highWatermark())))
                 .thenApply(done ->
                         IntStream.range(0, found.length()).mapToObj(found::get).toList()));
     }

@@ -118,7 +118,7 @@ final class RuleSync {
         if (!link.matches(prefix)) {
             return Optional.of("it also covers topics outside the link's prefixes");
         }
-        return image.firstTopicWithShape(prefix, topic -> !topic.internal() && !topic.isView() && !link.mirrors(topic))
+        return image.firstTopicWithShape(prefix, topic -> topic.storesUserRecords() && !link.mirrors(topic))
                 .map(topic -> "it would also change the local topic " + topic.name());
     }
 

@@ -19,6 +19,7 @@ import io.braid.image.Configs;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -118,7 +119,7 @@ public final class TopicDiscovery {
             TopicImage local = image.topic(source.name()).orElse(null);
             Optional<SyncNote> view = SettingRules.viewNote(source);
             if (view.isPresent() && (local == null || local.isView())) {
-                if (local != null && !source.viewOf().equals(Optional.of(local.viewOf()))) {
+                if (local != null && !source.viewOf().equals(local.asView().map(ViewImage::prefix))) {
                     gap(
                             source,
                             "not copied, because a local view of another prefix has the same name; delete the local view");
@@ -199,7 +200,7 @@ public final class TopicDiscovery {
         private boolean needsViewablePool(SourceTopic source) {
             return source.viewable()
                     || viewedPrefixes.stream().anyMatch(source.name()::startsWith)
-                    || image.views().stream().anyMatch(view -> view.covers(source.name()));
+                    || image.viewCovering(source.name()).isPresent();
         }
 
         /**

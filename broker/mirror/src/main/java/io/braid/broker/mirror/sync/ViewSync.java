@@ -6,6 +6,7 @@ import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,9 @@ final class ViewSync {
         for (SourceTopic source : topics) {
             source.viewOf()
                     .flatMap(prefix -> image.topic(source.name())
-                            .filter(view -> view.isView() && view.viewOf().equals(prefix)))
+                            .flatMap(TopicImage::asView)
+                            .filter(view -> view.prefix().equals(prefix)))
+                    .map(ViewImage::topic)
                     .filter(view -> link.selects(view.name()) && !isCopy(image, view))
                     .ifPresent(view -> changes.add(claims.set(view.name(), claimOf(view, source))));
         }

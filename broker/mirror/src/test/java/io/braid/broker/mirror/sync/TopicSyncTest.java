@@ -135,7 +135,7 @@ class TopicSyncTest {
         cluster.put("a.view", 8, Map.of("view.of", "a.t"), Map.of());
 
         assertThat(cluster.syncTopics()).singleElement().asString().contains("a.view", "offsets differ");
-        assertThat(cluster.topic("a.view").viewOf()).isEqualTo("a.t");
+        assertThat(cluster.topic("a.view").asView().orElseThrow().prefix()).isEqualTo("a.t");
     }
 
     @Test
@@ -145,7 +145,7 @@ class TopicSyncTest {
         cluster.topics.remove("a.view");
         cluster.put("a.view", 1, Map.of("view.of", "a.t"), Map.of());
         cluster.syncTopics();
-        assertThat(cluster.topic("a.view").viewOf()).isEqualTo("a.t");
+        assertThat(cluster.topic("a.view").asView().orElseThrow().prefix()).isEqualTo("a.t");
 
         cluster.controller.apply(new Command.CreateTopics(
                 List.of(NewTopic.of(new Uuid(9, 9), "a.mine", 1, 1, Map.of("view.of", "a.x"))),

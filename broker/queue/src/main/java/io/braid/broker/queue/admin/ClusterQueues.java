@@ -295,10 +295,7 @@ public final class ClusterQueues {
         boolean[] switched = {false};
         for (TopicImage topic : after.relocatedTopics()) {
             before.topic(topic.id()).ifPresent(old -> topic.relocations()
-                    .difference(
-                            old.relocations(),
-                            (was, now) -> switched[0] |=
-                                    now != null && now.home().storedAs() != old.storedAs(now.partition())));
+                    .forEachSwitched(old.relocations(), now -> switched[0] = true));
         }
         return switched[0];
     }

@@ -111,10 +111,7 @@ record QueueAccess(ClusterImage image, Authorizer authorizer, Caller caller) {
     }
 
     private boolean reads(TopicImage topic) {
-        Authorizer quiet = authorizer.quietly();
-        return quiet.allowsOnTopic(caller, AclOperation.READ, topic.name())
-                && (!topic.isView()
-                        || quiet.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf()));
+        return authorizer.quietly().allowsRead(caller, topic);
     }
 
     private static <T> List<T> first(int limit, List<T> all, Comparator<T> order) {

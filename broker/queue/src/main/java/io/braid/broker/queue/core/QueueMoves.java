@@ -4,7 +4,7 @@ import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.ReplayedRows;
 import io.braid.broker.share.QueueId;
-import io.braid.image.Relocation;
+import io.braid.image.CopyKey;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,9 +35,9 @@ public final class QueueMoves {
     }
 
     /** Returns the state of a suspended copy. Reloads its queues from that state, which drops their locks and I/O. */
-    public List<QueueRecord> export(Uuid topicId, int storedAs) {
-        List<QueueRecord> all = new ArrayList<>(core.wideTopics().export(topicId, storedAs));
-        for (ShareQueue queue : queues.ofCopy(topicId, storedAs)) {
+    public List<QueueRecord> export(CopyKey copy) {
+        List<QueueRecord> all = new ArrayList<>(core.wideTopics().export(copy));
+        for (ShareQueue queue : queues.ofCopy(copy)) {
             List<QueueRecord> records = new ArrayList<>();
             queue.snapshot(records::add);
             core.forget(queue);
@@ -51,18 +51,19 @@ public final class QueueMoves {
     }
 
     /** Replaces the queues of a copy that clients do not use. Each list holds the records of one queue. */
-    public ApiError replace(Uuid topicId, int storedAs, Collection<List<QueueRecord>> state) {
-        if (partitionAt(topicId, storedAs) >= 0) {
+    public ApiError replace(CopyKey copy, Collection<List<QueueRecord>> state) {
+        if (partitionAt(copy.topicId(), copy.storedAs()) >= 0) {
             return new ApiError(
-                    Errors.INVALID_REQUEST, "Clients already use copy " + storedAs + " of topic " + topicId + ".");
+                    Errors.INVALID_REQUEST,
+                    "Clients already use copy " + copy.storedAs() + " of topic " + copy.topicId() + ".");
         }
-        queues.ofCopy(topicId, storedAs).forEach(core::delete);
+        queues.ofCopy(copy).forEach(core::delete);
         for (List<QueueRecord> records : state) {
             QueueId id = records.get(0).id();
             ReplayedRows rows = replay(records);
             Errors error = core.admit(id, "", QueueBudget.Owner.of(rows), rows.heapBytes());
             if (error != Errors.NONE) {
-                queues.ofCopy(topicId, storedAs).forEach(core::delete);
+                queues.ofCopy(copy).forEach(core::delete);
                 return new ApiError(error, error == Errors.POLICY_VIOLATION ? MemoryAccount.EXHAUSTED : null);
             }
             records.forEach(core::write);
@@ -89,11 +90,8 @@ public final class QueueMoves {
     }
 
     private boolean isIncoming(QueueId stored) {
-        return core.image()
-                .topic(stored.topicId())
-                .map(topic -> topic.relocations().of(stored.partition()))
-                .flatMap(Relocation::incoming)
-                .filter(copy -> copy.storedAs() == stored.partition())
+        return new CopyKey(stored.topicId(), stored.partition())
+                .incomingIn(core.image())
                 .isPresent();
     }
 

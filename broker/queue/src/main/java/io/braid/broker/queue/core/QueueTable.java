@@ -4,6 +4,7 @@ import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.share.QueueId;
+import io.braid.image.CopyKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,9 +83,9 @@ final class QueueTable implements CoordinatorState<QueueRecord> {
     }
 
     /** Returns all groups' queues for one copy of a partition. */
-    List<ShareQueue> ofCopy(Uuid topicId, int storedAs) {
+    List<ShareQueue> ofCopy(CopyKey copy) {
         return byGroup.keySet().stream()
-                .map(group -> find(new QueueId(group, topicId, storedAs)))
+                .map(group -> find(QueueId.stored(group, copy)))
                 .filter(Objects::nonNull)
                 .toList();
     }

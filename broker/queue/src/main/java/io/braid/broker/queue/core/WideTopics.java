@@ -6,6 +6,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.TopicImage;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class WideTopics {
     }
 
     static boolean isOriginal(TopicImage topic, int storedAs) {
-        return storedAs >= 0 && storedAs < topic.partitionCount() && topic.storedAs(storedAs) == storedAs;
+        return storedAs >= 0 && storedAs < topic.partitionCount() && !topic.hasMoved(storedAs);
     }
 
     /** Serves a fetch for a covered partition that has no queue in memory. */
@@ -74,10 +75,10 @@ public final class WideTopics {
     }
 
     /** Returns ordinary queue records for the packed cursors of a moving partition. */
-    List<QueueRecord> export(Uuid topicId, int storedAs) {
+    List<QueueRecord> export(CopyKey copy) {
         return byGroup.keySet().stream()
-                .map(group -> new QueueId(group, topicId, storedAs))
-                .filter(id -> find(id.group(), topicId) != null && queues.find(id) == null && covers(id))
+                .map(group -> QueueId.stored(group, copy))
+                .filter(id -> find(id.group(), id.topicId()) != null && queues.find(id) == null && covers(id))
                 .flatMap(id -> open(id).export(id).stream())
                 .toList();
     }

@@ -141,7 +141,7 @@ public final class DeadLetterRecords {
         if (entered.get(entered.size() - 1).equals(source.topic())) {
             letter.path = path + "," + destination;
             // Groups that share such a view would otherwise write one letter for each order of the groups.
-            boolean staysInView = log.topic.isView() && destination.startsWith(log.topic.viewOf());
+            boolean staysInView = log.covers(destination);
             if (staysInView || entered.contains(destination) || letter.path.length() > MAX_PATH_BYTES) {
                 circular.add(offset);
             }

@@ -94,15 +94,16 @@ public final class LogScanner {
     private boolean visit(SourceBatch batch) throws IOException {
         long first = Math.max(batch.firstOffset(), scan.fromOffset());
         long last = Math.min(batch.lastOffset(), endOffset - 1);
-        boolean view = log.topic.isView();
-        if (first > last || batch.count() == 0 || (view && batch.topic().equals(mode.deadLetterTopic()))) {
+        if (first > last
+                || batch.count() == 0
+                || (batch.topic().equals(mode.deadLetterTopic()) && log.covers(batch.topic()))) {
             return true;
         }
         held = batch.open() && scan.kind() == Scan.Kind.FORWARD;
         if (held || result.isFull()) {
             return stopAt(first);
         }
-        long tenant = view ? hash.ofTenant(log.topic.viewOf(), batch.topic()) : ScanResult.NONE;
+        long tenant = log.tenantOf(batch, hash);
         long partitionLane = mode.ordering() == QueueOrdering.NONE
                 ? ScanResult.NONE
                 : hash.ofPartition(batch.topicId(), batch.partition());

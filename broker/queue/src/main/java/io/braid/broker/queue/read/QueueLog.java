@@ -1,8 +1,10 @@
 package io.braid.broker.queue.read;
 
 import io.braid.broker.config.QueueSettings;
+import io.braid.broker.queue.core.ScanResult;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.records.RecordStream;
@@ -28,7 +30,7 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
     /** Wraps a snapshot. {@code committed} skips aborted batches; a view's snapshot must have the same isolation level. */
     public static QueueLog of(TopicImage topic, int partition, PartitionSnapshot snapshot, boolean committed) {
         return topic.isView()
-                ? new ViewLog(topic, partition, snapshot)
+                ? new ViewLog(new ViewImage(topic), partition, snapshot)
                 : new PartitionLog(topic, partition, snapshot, committed);
     }
 
@@ -58,6 +60,16 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
      * @param mayDecompress whether the thread has time to extract a few records from a compressed batch
      */
     public abstract FetchedRecords select(Selection selection, int maxBytes, boolean mayDecompress) throws IOException;
+
+    /** Returns whether this is a view that covers a topic. */
+    boolean covers(String topicName) {
+        return false;
+    }
+
+    /** Returns the tenant of a batch, or {@link ScanResult#NONE} unless this is a view. */
+    long tenantOf(SourceBatch batch, LaneHash hash) {
+        return ScanResult.NONE;
+    }
 
     /** Returns the approximate number of records from an offset on. */
     abstract long countFrom(long offset) throws IOException;

@@ -3,7 +3,7 @@ package io.braid.broker.queue.read;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.view.ViewBatches;
 import io.braid.broker.view.ViewedLog;
-import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -12,10 +12,12 @@ import org.apache.kafka.common.Uuid;
 
 /** The {@link QueueLog} of a view's partition. */
 final class ViewLog extends QueueLog {
+    private final ViewImage view;
     private final ViewedLog log;
 
-    ViewLog(TopicImage topic, int partition, PartitionSnapshot snapshot) {
-        super(topic, partition, snapshot);
+    ViewLog(ViewImage view, int partition, PartitionSnapshot snapshot) {
+        super(view.topic(), partition, snapshot);
+        this.view = view;
         log = (ViewedLog) snapshot.view().orElseThrow();
     }
 
@@ -54,5 +56,15 @@ final class ViewLog extends QueueLog {
 
     long count(long fromOffset, long endOffset) throws IOException {
         return log.count(fromOffset, endOffset);
+    }
+
+    @Override
+    boolean covers(String topicName) {
+        return view.covers(topicName);
+    }
+
+    @Override
+    long tenantOf(SourceBatch batch, LaneHash hash) {
+        return hash.ofTenant(view.prefix(), batch.topic());
     }
 }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
-import org.apache.kafka.common.resource.ResourceType;
 
 /** Locates and authorizes the partitions of share requests. Stateless. */
 final class PartitionAccess {
@@ -37,8 +36,7 @@ final class PartitionAccess {
         if (!authorizer.allowsOnTopic(caller, AclOperation.READ, topic.name())) {
             return new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
         }
-        if (topic.isView()
-                && !authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, topic.viewOf())) {
+        if (!authorizer.allowsReadOfCovered(caller, topic)) {
             return new ApiError(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
                     "Reading a view requires READ permission on all topics with its prefix.");

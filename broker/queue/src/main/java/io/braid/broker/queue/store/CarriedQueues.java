@@ -1,6 +1,7 @@
 package io.braid.broker.queue.store;
 
 import io.braid.broker.share.QueueId;
+import io.braid.image.CopyKey;
 import io.braid.protocol.message.MalformedException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 
 /** Encodes the queues of a moving partition as length-prefixed keys and values of their records. Stateless. */
 public final class CarriedQueues {
@@ -29,13 +29,12 @@ public final class CarriedQueues {
     }
 
     /** Returns each group's records, addressed to another copy of the partition. */
-    public static Collection<List<QueueRecord>> decode(byte[] state, Uuid topicId, int storedAs) {
+    public static Collection<List<QueueRecord>> decode(byte[] state, CopyKey copy) {
         Map<String, List<QueueRecord>> byGroup = new LinkedHashMap<>();
         for (ByteBuffer in = ByteBuffer.wrap(state); in.hasRemaining(); ) {
             QueueRecord record = FORMAT.read(readField(in), readField(in));
             List<QueueRecord> records = byGroup.computeIfAbsent(record.id().group(), any -> new ArrayList<>());
-            records.add(new QueueRecord(
-                    new QueueId(record.id().group(), topicId, storedAs), records.isEmpty(), record.rows()));
+            records.add(new QueueRecord(QueueId.stored(record.id().group(), copy), records.isEmpty(), record.rows()));
         }
         return byGroup.values();
     }

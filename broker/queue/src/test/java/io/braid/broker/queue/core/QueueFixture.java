@@ -23,6 +23,7 @@ import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.CopyKey;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
@@ -232,13 +233,13 @@ final class QueueFixture implements QueueIo {
         int next = image.topic(TOPIC.id()).orElseThrow().relocations().nextStoredAs();
         relocate(relocation().movingTo(1 - shardId, false).begun(next, 0));
         int source = relocation().home().storedAs();
-        suspensions.add(TOPIC.id(), source);
-        return CarriedQueues.encode(call(c -> c.moves().export(TOPIC.id(), source)));
+        suspensions.add(new CopyKey(TOPIC.id(), source));
+        return CarriedQueues.encode(call(c -> c.moves().export(new CopyKey(TOPIC.id(), source))));
     }
 
     void cancelMove() {
         relocate(relocation().cancelled());
-        suspensions.remove(TOPIC.id(), relocation().home().storedAs());
+        suspensions.remove(CopyKey.at(TOPIC.id(), relocation().home()));
     }
 
     /** Continues as the target shard, whose log is empty. */
@@ -250,7 +251,10 @@ final class QueueFixture implements QueueIo {
     }
 
     ApiError replace(int storedAs, byte[] state) {
-        return call(c -> c.moves().replace(TOPIC.id(), storedAs, CarriedQueues.decode(state, TOPIC.id(), storedAs)));
+        return call(c -> c.moves()
+                .replace(
+                        new CopyKey(TOPIC.id(), storedAs),
+                        CarriedQueues.decode(state, new CopyKey(TOPIC.id(), storedAs))));
     }
 
     void completeMove() {

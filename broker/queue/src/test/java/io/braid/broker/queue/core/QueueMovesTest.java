@@ -10,6 +10,7 @@ import io.braid.broker.queue.core.QueueFixture.Worker;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
+import io.braid.image.CopyKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -83,7 +84,8 @@ class QueueMovesTest {
     @Test
     void targetRejectsStateThatIsTruncatedOrExceedsItsBudget() {
         byte[] state = queue.suspend();
-        assertThatThrownBy(() -> CarriedQueues.decode(Arrays.copyOf(state, state.length - 1), queue.id.topicId(), 0))
+        assertThatThrownBy(() -> CarriedQueues.decode(
+                        Arrays.copyOf(state, state.length - 1), new CopyKey(queue.id.topicId(), 0)))
                 .hasMessageContaining("truncated");
         queue.budget.charge(QueueBudget.Owner.UNKNOWN, 1 << 28);
         assertThat(queue.arrive(state).error()).isEqualTo(Errors.POLICY_VIOLATION);
