@@ -13,6 +13,7 @@ import io.braid.controller.balance.LoadReport;
 import io.braid.controller.balance.Remedy;
 import io.braid.controller.balance.Round;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.ReportLoadResponse;
 import java.util.ArrayDeque;
@@ -25,12 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +45,7 @@ final class BalancerService implements BalancerActivity {
     /** The number of queued tasks above which reports are dropped. */
     private static final int MAX_QUEUED = 10_000;
 
+    private final NodeRuntime runtime;
     private final QuorumNode node;
     private final LeaderHints hints;
     private final MetadataBudget budget;
@@ -67,14 +67,13 @@ final class BalancerService implements BalancerActivity {
             QuorumNode node,
             LeaderHints hints,
             Function<ClusterImage, BalancerSettings> configured,
-            MetadataBudget budget,
-            ScheduledThreadPoolExecutor thread) {
+            MetadataBudget budget) {
         this.budget = budget;
+        this.runtime = node.runtime();
         this.node = node;
         this.hints = hints;
         this.configured = configured;
-        this.thread = thread;
-        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // only after close
+        this.thread = NodeRuntime.discarding(runtime.scheduler("braid-balancer")); // discards only after close
         var unused = thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -183,7 +182,7 @@ final class BalancerService implements BalancerActivity {
 
     /** Returns the outcome of each item. The future never fails. */
     private CompletableFuture<Stream<String>> submit(Command command, int items) {
-        Proposal preview = new Proposal(new RequestId(Uuid.randomUuid(), 0, 0), command);
+        Proposal preview = new Proposal(new RequestId(runtime.randomUuid(), 0, 0), command);
         return budget.admit(preview, node.state(), () -> node.submit(command))
                 .handle((result, failure) -> failure == null && result.items().size() == items
                         ? result.items().stream().map(item -> item.ok() ? Entry.STARTED : "failed: " + item.error())
@@ -202,7 +201,7 @@ final class BalancerService implements BalancerActivity {
         if (outcome.equals(Entry.STARTED)) {
             started.merge(remedy.kind(), 1L, Long::sum);
         }
-        decisions.addFirst(new Entry(System.currentTimeMillis(), remedy, outcome));
+        decisions.addFirst(new Entry(runtime.wallMs(), remedy, outcome));
         if (decisions.size() > MAX_DECISIONS) {
             decisions.removeLast();
         }
@@ -210,8 +209,7 @@ final class BalancerService implements BalancerActivity {
 
     private void publish(Round round, List<Remedy> advice) {
         if (core != null) {
-            Stream<Entry> advised =
-                    advice.stream().map(remedy -> new Entry(System.currentTimeMillis(), remedy, Entry.ADVISED));
+            Stream<Entry> advised = advice.stream().map(remedy -> new Entry(runtime.wallMs(), remedy, Entry.ADVISED));
             status = Optional.of(round.status()
                     .withDecisions(Stream.concat(advised, decisions.stream())
                             .limit(MAX_DECISIONS)
@@ -219,7 +217,7 @@ final class BalancerService implements BalancerActivity {
         }
     }
 
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(runtime.nowNs());
     }
 }

@@ -5,6 +5,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
@@ -43,6 +44,7 @@ public final class BrokerSession implements AutoCloseable {
     /** How long to retry while the broker id seems to be in use. Longer than it takes to expire a dead session. */
     private static final Duration DUPLICATE_REGISTRATION_TIMEOUT = Duration.ofSeconds(10);
 
+    private final NodeRuntime runtime;
     private final SessionConfig config;
     private final int brokerId;
     private final KnownControllers controllers;
@@ -63,28 +65,31 @@ public final class BrokerSession implements AutoCloseable {
     private OptionalLong rejectedSinceNs = OptionalLong.empty();
     private boolean fetchFailing;
 
-    private BrokerSession(SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
+    private BrokerSession(
+            NodeRuntime runtime, SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
+        this.runtime = runtime;
         this.config = config;
         this.brokerId = config.registration().brokerId();
         this.controllers = controllers;
         this.fatal = fatal;
-        this.thread = new SessionThread(config);
-        this.commands = new SessionCommands(config, thread, controllers, images);
+        this.thread = new SessionThread(runtime, config);
+        this.commands = new SessionCommands(runtime, config, thread, controllers, images);
         this.puller = new MetadataPuller(
                 brokerId, (int) config.requestTimeout().dividedBy(2).toMillis());
-        this.peers = new PeerSnapshots(brokerId, config.peers(), thread, images);
+        this.peers = new PeerSnapshots(runtime, brokerId, config.peers(), thread, images);
         this.polled = controllers.leader();
         this.staleFeed = new StaleFeed(config.heartbeatInterval().multipliedBy(2));
         this.heartbeats = new HeartbeatLoop(
+                runtime,
                 config,
                 controllers::all,
                 () -> images.image().version(),
                 (from, request, response) -> thread.execute(() -> onHeartbeat(from, request, response)));
     }
 
-    /** Like {@link #start(SessionConfig, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
-    public static BrokerSession start(SessionConfig config, List<ControllerChannel> controllers) {
-        return start(config, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
+    /** Like {@link #start(NodeRuntime, SessionConfig, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
+    public static BrokerSession start(NodeRuntime runtime, SessionConfig config, List<ControllerChannel> controllers) {
+        return start(runtime, config, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
     }
 
     /**
@@ -95,8 +100,11 @@ public final class BrokerSession implements AutoCloseable {
      * @param fatal notified if the metadata is unreadable because a newer release wrote it; the node must then stop
      */
     public static BrokerSession start(
-            SessionConfig config, List<ControllerChannel> controllers, QuorumNode.FatalListener fatal) {
-        return start(config, new KnownControllers(controllers, Optional.empty()), fatal);
+            NodeRuntime runtime,
+            SessionConfig config,
+            List<ControllerChannel> controllers,
+            QuorumNode.FatalListener fatal) {
+        return start(runtime, config, new KnownControllers(controllers, Optional.empty()), fatal);
     }
 
     /**
@@ -106,16 +114,17 @@ public final class BrokerSession implements AutoCloseable {
      * @param connector connects to controllers that are not in {@code controllers}
      */
     public static BrokerSession start(
+            NodeRuntime runtime,
             SessionConfig config,
             List<ControllerChannel> controllers,
             ControllerConnector connector,
             QuorumNode.FatalListener fatal) {
-        return start(config, new KnownControllers(controllers, Optional.of(connector)), fatal);
+        return start(runtime, config, new KnownControllers(controllers, Optional.of(connector)), fatal);
     }
 
     private static BrokerSession start(
-            SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
-        BrokerSession session = new BrokerSession(config, controllers, fatal);
+            NodeRuntime runtime, SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
+        BrokerSession session = new BrokerSession(runtime, config, controllers, fatal);
         session.images.addListener((before, after) -> controllers.onControllersChanged(after.controllers()));
         session.thread.execute(session::register);
         session.thread.execute(session::poll);
@@ -141,7 +150,7 @@ public final class BrokerSession implements AutoCloseable {
      * fenced this broker without its knowledge.
      */
     public boolean isAcknowledgedWithin(Duration time) {
-        return heartbeats.isAcknowledgedSince(System.nanoTime() - time.toNanos());
+        return heartbeats.isAcknowledgedSince(runtime.nowNs() - time.toNanos());
     }
 
     /** Starts a controlled shutdown. Completes when this broker is fenced and no longer leads any shard. */
@@ -207,7 +216,7 @@ public final class BrokerSession implements AutoCloseable {
      */
     public CompletableFuture<QuorumInfo> quorum() {
         CompletableFuture<QuorumInfo> info = new CompletableFuture<>();
-        long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
+        long deadlineNs = runtime.nowNs() + config.requestTimeout().toNanos();
         thread.executeOrFail(info, () -> requestQuorumStatus(info, deadlineNs));
         return info;
     }
@@ -217,7 +226,7 @@ public final class BrokerSession implements AutoCloseable {
         thread.request(to, new QuorumStatusRequest(), QuorumStatusResponse.class, (response, failure) -> {
             boolean leads = failure == null
                     && response.info().leaderId() == response.member().nodeId();
-            boolean late = System.nanoTime() - deadlineNs >= 0;
+            boolean late = runtime.nowNs() - deadlineNs >= 0;
             if (leads || (late && failure == null)) {
                 info.complete(response.info());
             } else if (late) {
@@ -235,7 +244,7 @@ public final class BrokerSession implements AutoCloseable {
      */
     public <R extends VendorResponse> CompletableFuture<R> requestFromActive(ApiMessage request, Class<R> type) {
         CompletableFuture<R> done = new CompletableFuture<>();
-        long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
+        long deadlineNs = runtime.nowNs() + config.requestTimeout().toNanos();
         thread.executeOrFail(done, () -> sendToActive(request, type, done, deadlineNs));
         return done;
     }
@@ -246,7 +255,7 @@ public final class BrokerSession implements AutoCloseable {
         thread.request(to, request, type, (response, failure) -> {
             if (failure == null && response.error() != Errors.NOT_CONTROLLER) {
                 done.complete(response);
-            } else if (System.nanoTime() - deadlineNs >= 0) {
+            } else if (runtime.nowNs() - deadlineNs >= 0) {
                 done.completeExceptionally(new TimeoutException("no active controller responded", failure));
             } else {
                 controllers.leaderLost(to, failure == null ? response.leader() : Leader.UNKNOWN);
@@ -322,7 +331,7 @@ public final class BrokerSession implements AutoCloseable {
         if (error == Errors.NOT_CONTROLLER) {
             return false;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nowNs();
         if (rejectedSinceNs.isEmpty()) {
             rejectedSinceNs = OptionalLong.of(nowNs);
         }
@@ -352,7 +361,7 @@ public final class BrokerSession implements AutoCloseable {
         }
         if (from != polled
                 && !isLoadingSnapshot()
-                && staleFeed.isStale(response.version(), images.image().version(), System.nanoTime())) {
+                && staleFeed.isStale(response.version(), images.image().version(), runtime.nowNs())) {
             LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }

@@ -51,7 +51,7 @@ final class BrokerSessions {
         this.node = node;
         this.hints = hints;
         this.thread = thread;
-        this.liveness = new Liveness(config, System.nanoTime());
+        this.liveness = new Liveness(config, node.runtime().nowNs());
     }
 
     /**
@@ -82,7 +82,9 @@ final class BrokerSessions {
                             + " was restored with replicas on it; run braid restore on this node"));
         }
         boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
-        if (!same && liveness.connectedElsewhere(command.brokerId(), connection.id(), System.nanoTime())) {
+        if (!same
+                && liveness.connectedElsewhere(
+                        command.brokerId(), connection.id(), node.runtime().nowNs())) {
             return done(registerFailed(
                     Errors.DUPLICATE_BROKER_REGISTRATION,
                     "another process is already connected as broker " + command.brokerId()));
@@ -94,7 +96,11 @@ final class BrokerSessions {
     private RegisterBrokerResponse registered(
             CommandResult result, Command.RegisterBroker command, ConnectionState connection) {
         if (result.ok()) {
-            liveness.onHeartbeat(command.brokerId(), result.value(), connection.id(), System.nanoTime());
+            liveness.onHeartbeat(
+                    command.brokerId(),
+                    result.value(),
+                    connection.id(),
+                    node.runtime().nowNs());
             LOG.info("broker registered id={} epoch={}", command.brokerId(), result.value());
         }
         return new RegisterBrokerResponse(
@@ -136,7 +142,7 @@ final class BrokerSessions {
     }
 
     private void contacted(BrokerHeartbeatRequest request, ConnectionState connection) {
-        long now = System.nanoTime();
+        long now = node.runtime().nowNs();
         watch(request.brokerId(), connection);
         contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
         if (request.desiredState() == DesiredState.LEAVE) {
@@ -156,7 +162,7 @@ final class BrokerSessions {
         if (watchedConnections.add(connection.id())) {
             connection.onClose(() -> thread.execute(() -> {
                 watchedConnections.remove(connection.id());
-                liveness.closed(brokerId, connection.id(), System.nanoTime());
+                liveness.closed(brokerId, connection.id(), node.runtime().nowNs());
             }));
         }
     }
@@ -190,7 +196,7 @@ final class BrokerSessions {
 
     /** Fences the brokers whose sessions have expired, with one command each. */
     void expire() {
-        for (Liveness.Expired removed : liveness.expired(System.nanoTime())) {
+        for (Liveness.Expired removed : liveness.expired(node.runtime().nowNs())) {
             ClusterImage image = node.image();
             Optional<BrokerImage> broker = image.broker(removed.brokerId());
             boolean serves = broker.isPresent()

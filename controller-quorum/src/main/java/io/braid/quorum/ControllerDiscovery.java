@@ -52,11 +52,13 @@ public final class ControllerDiscovery {
         }
     }
 
+    private final NodeRuntime runtime;
     private final QuorumConfig raft;
     private final List<Seed> seeds;
 
     /** {@code raft} has this controller's id, its own choice of Raft port, and its directory. */
-    ControllerDiscovery(QuorumConfig raft, List<Seed> seeds) {
+    ControllerDiscovery(NodeRuntime runtime, QuorumConfig raft, List<Seed> seeds) {
+        this.runtime = runtime;
         this.raft = raft;
         this.seeds = List.copyOf(seeds);
     }
@@ -91,11 +93,11 @@ public final class ControllerDiscovery {
 
     private List<ControllerImage> query(List<ControllerChannel> channels, Duration timeout)
             throws IOException, InterruptedException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nowNs();
         String lastLogged = "";
         while (true) {
             List<Optional<QuorumStatusResponse>> responses = QuorumBootstrap.statuses(channels);
-            Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
+            Duration waited = Duration.ofNanos(runtime.nowNs() - startNs);
             Optional<List<ControllerImage>> found = decide(responses, waited.compareTo(GRACE) >= 0);
             if (found.isPresent()) {
                 return found.get();
@@ -173,7 +175,7 @@ public final class ControllerDiscovery {
         for (ControllerImage me : found) {
             if (me.nodeId() == self.nodeId() && me.raftPort() != self.port()) {
                 try {
-                    ReservedPort.of(NodeRuntime.SYSTEM, new InetSocketAddress(raft.bindHost(), me.raftPort()))
+                    ReservedPort.of(runtime, new InetSocketAddress(raft.bindHost(), me.raftPort()))
                             .close();
                 } catch (IOException e) {
                     throw new IOException(

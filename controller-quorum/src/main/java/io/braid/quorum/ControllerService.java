@@ -9,6 +9,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.DescribeBalancerRequest;
@@ -52,6 +53,7 @@ public final class ControllerService implements AutoCloseable {
     /** A tick that is this late indicates that the controller itself stalled. */
     private static final long STALL_NS = 500_000_000L;
 
+    private final NodeRuntime runtime;
     private final QuorumNode node;
     private final ScheduledThreadPoolExecutor thread;
     private final ScheduledThreadPoolExecutor background;
@@ -65,7 +67,7 @@ public final class ControllerService implements AutoCloseable {
     private final NewTopicDefaults newTopics;
     private final MetadataBudget budget;
     private boolean leading;
-    private long lastTickNs = System.nanoTime();
+    private long lastTickNs;
 
     /** Creates a controller whose only background duty is fencing. */
     public ControllerService(QuorumNode node, LivenessConfig liveness) {
@@ -73,30 +75,22 @@ public final class ControllerService implements AutoCloseable {
     }
 
     public ControllerService(QuorumNode node, ControllerConfig config) {
+        this.runtime = node.runtime();
+        this.lastTickNs = runtime.nowNs();
         this.node = node;
-        this.thread = executor("braid-controller");
-        this.background = executor("braid-controller-snapshots");
+        this.thread = runtime.scheduler("braid-controller");
+        this.background = runtime.scheduler("braid-controller-snapshots");
         Executor onThread = this::onThread;
         this.hints = new LeaderHints(node, config.controllers());
-        this.polls = new MetadataPolls(hints, background);
+        this.polls = new MetadataPolls(runtime, hints, background);
         this.brokers = new BrokerSessions(node, config.liveness(), hints, onThread);
         this.quorum = new QuorumRequests(node, hints, onThread);
         this.duties = new LeaderDuties(node, config, onThread);
         this.newTopics = config.newTopics();
         this.budget = new MetadataBudget(config.maxMetadataBytes());
-        this.balancer = new BalancerService(node, hints, config.balancer(), budget, executor("braid-balancer"));
+        this.balancer = new BalancerService(node, hints, config.balancer(), budget);
         thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         node.addListener(fromQuorum);
-    }
-
-    private static ScheduledThreadPoolExecutor executor(String name) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        });
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return executor;
     }
 
     BalancerService balancer() {
@@ -105,7 +99,7 @@ public final class ControllerService implements AutoCloseable {
 
     /** Returns an in-process channel to this controller, with the same messages but no socket. */
     public ControllerChannel channel() {
-        return new LocalControllerChannel(this, node.self().nodeId());
+        return new LocalControllerChannel(runtime, this, node.self().nodeId());
     }
 
     /**
@@ -145,7 +139,7 @@ public final class ControllerService implements AutoCloseable {
             return brokers.heartbeat(heartbeat, connection);
         }
         if (request instanceof FetchMetadataRequest fetch) {
-            return polls.fetch(fetch, local, System.nanoTime());
+            return polls.fetch(fetch, local, runtime.nowNs());
         }
         if (request instanceof SubmitCommandRequest submit) {
             return submit(submit);
@@ -168,7 +162,7 @@ public final class ControllerService implements AutoCloseable {
             return balancer.describe();
         }
         if (request instanceof QuorumStatusRequest) {
-            return done(quorum.status(brokers.observers(System.nanoTime())));
+            return done(quorum.status(brokers.observers(runtime.nowNs())));
         }
         if (request instanceof AlterQuorumRequest alter) {
             return quorum.alter(alter);
@@ -208,7 +202,7 @@ public final class ControllerService implements AutoCloseable {
 
     private void tick() {
         try {
-            long now = System.nanoTime();
+            long now = runtime.nowNs();
             long late = now - lastTickNs - TimeUnit.MILLISECONDS.toNanos(TICK_MS);
             lastTickNs = now;
             if (late > STALL_NS) {
@@ -254,18 +248,18 @@ public final class ControllerService implements AutoCloseable {
     private final class FromQuorum implements QuorumListener {
         @Override
         public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {
-            onThread(() -> polls.onApplied(before, after, records, System.nanoTime()));
+            onThread(() -> polls.onApplied(before, after, records, runtime.nowNs()));
         }
 
         @Override
         public void onReplaced(ClusterImage image) {
-            onThread(() -> polls.onReplaced(image, System.nanoTime()));
+            onThread(() -> polls.onReplaced(image, runtime.nowNs()));
         }
 
         @Override
         public void onLeading() {
             onThread(() -> {
-                long now = System.nanoTime();
+                long now = runtime.nowNs();
                 leading = true;
                 brokers.startLeading(now);
                 duties.startLeading(now);

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
@@ -28,6 +29,7 @@ final class HeartbeatLoop implements AutoCloseable {
         void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final SessionConfig config;
     private final Supplier<List<ControllerChannel>> controllers;
@@ -39,21 +41,18 @@ final class HeartbeatLoop implements AutoCloseable {
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
 
     HeartbeatLoop(
+            NodeRuntime runtime,
             SessionConfig config,
             Supplier<List<ControllerChannel>> controllers,
             LongSupplier imageVersion,
             Listener listener) {
+        this.runtime = runtime;
         this.brokerId = config.registration().brokerId();
         this.config = config;
         this.controllers = controllers;
         this.imageVersion = imageVersion;
         this.listener = listener;
-        this.thread = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread owner = new Thread(task, "braid-heartbeat-" + brokerId);
-            owner.setDaemon(true);
-            return owner;
-        });
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.thread = runtime.scheduler("braid-heartbeat-" + brokerId);
         long intervalMs = config.heartbeatInterval().toMillis();
         thread.scheduleAtFixedRate(this::sendAll, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
@@ -70,7 +69,7 @@ final class HeartbeatLoop implements AutoCloseable {
         sendNow();
     }
 
-    /** Returns whether a majority of controllers has responded since the given {@code System.nanoTime()} value. */
+    /** Returns whether a majority of controllers has responded since the given {@code runtime.nowNs()} value. */
     boolean isAcknowledgedSince(long sinceNs) {
         List<ControllerChannel> all = controllers.get();
         lastResponseNs.keySet().retainAll(all);
@@ -100,7 +99,7 @@ final class HeartbeatLoop implements AutoCloseable {
                     if (response instanceof BrokerHeartbeatResponse reply) {
                         // A controller that is still starting does not count toward the majority.
                         if (reply.error() != Errors.NOT_CONTROLLER) {
-                            lastResponseNs.put(controller, System.nanoTime());
+                            lastResponseNs.put(controller, runtime.nowNs());
                         }
                         listener.onResponse(controller, heartbeat, reply);
                     }

@@ -153,7 +153,7 @@ final class LeaderDuties {
     }
 
     private void logWhenDone(CompletableFuture<Boolean> change, String description, Runnable after) {
-        long started = System.nanoTime();
+        long started = node.runtime().nowNs();
         change.whenCompleteAsync(
                 (done, failure) -> {
                     after.run();
@@ -161,7 +161,7 @@ final class LeaderDuties {
                             "{}={} ms={}",
                             description,
                             failure == null && done,
-                            (System.nanoTime() - started) / 1_000_000);
+                            (node.runtime().nowNs() - started) / 1_000_000);
                 },
                 thread);
     }

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -19,16 +18,19 @@ final class LocalControllerChannel implements ControllerChannel {
     /** The source of connection ids. They are negative to avoid those of sockets, which count up from 0. */
     private static final AtomicLong IDS = new AtomicLong(-1);
 
+    private final NodeRuntime runtime;
     private final ControllerService service;
     private final int nodeId;
-    private final ConnectionState connection = new ConnectionState(
-            NodeRuntime.SYSTEM,
-            IDS.getAndDecrement(),
-            "local",
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            Principal.ANONYMOUS);
+    private final ConnectionState connection;
 
-    LocalControllerChannel(ControllerService service, int nodeId) {
+    LocalControllerChannel(NodeRuntime runtime, ControllerService service, int nodeId) {
+        this.runtime = runtime;
+        this.connection = new ConnectionState(
+                runtime,
+                IDS.getAndDecrement(),
+                "local",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Principal.ANONYMOUS);
         this.service = service;
         this.nodeId = nodeId;
     }
@@ -56,7 +58,7 @@ final class LocalControllerChannel implements ControllerChannel {
                 reply.complete(response);
             }
         });
-        return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return runtime.orTimeout(reply, timeout);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.MetadataRecord;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.SnapshotReferral;
@@ -36,13 +37,15 @@ final class MetadataPolls {
             long deadlineNs,
             CompletableFuture<FetchMetadataResponse> response) {}
 
+    private final NodeRuntime runtime;
     private final LeaderHints hints;
     private final MetadataFeed feed = new MetadataFeed();
     private final SnapshotServer snapshots;
     private final SnapshotSources sources = new SnapshotSources();
     private final List<Poll> polls = new ArrayList<>();
 
-    MetadataPolls(LeaderHints hints, Executor background) {
+    MetadataPolls(NodeRuntime runtime, LeaderHints hints, Executor background) {
+        this.runtime = runtime;
         this.hints = hints;
         this.snapshots = new SnapshotServer(background);
     }
@@ -147,8 +150,7 @@ final class MetadataPolls {
             if (source.isEmpty()) {
                 FetchMetadataResponse busy = FetchMetadataResponse.failed(
                         Errors.THROTTLING_QUOTA_EXCEEDED, "all sources of snapshots are busy", hints.leader());
-                return new CompletableFuture<FetchMetadataResponse>()
-                        .completeOnTimeout(busy, BUSY_MS, TimeUnit.MILLISECONDS);
+                return runtime.completeOnTimeout(new CompletableFuture<FetchMetadataResponse>(), busy, BUSY_MS);
             }
             Optional<Endpoint> peer = source.get().peer();
             if (peer.isPresent()) {

@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.SnapshotReferral;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,16 +23,13 @@ final class PeerSnapshots {
     private static final long EXPIRY_INTERVAL_MS = 10_000;
     private static final long MAX_WAIT_MS = 30_000;
 
+    private final NodeRuntime runtime;
     private final int brokerId;
     private final MetadataPeers peers;
     private final SessionThread thread;
     private final ImageHolder images;
-    private final ExecutorService encoder = Executors.newSingleThreadExecutor(task -> {
-        Thread owner = new Thread(task, "braid-peer-snapshots");
-        owner.setDaemon(true);
-        return owner;
-    });
-    private final SnapshotServer server = new SnapshotServer(encoder);
+    private final ExecutorService encoder;
+    private final SnapshotServer server;
 
     /** Null unless a download is in progress. */
     private ControllerChannel source;
@@ -40,7 +37,10 @@ final class PeerSnapshots {
     private boolean tried;
     private long waitedMs;
 
-    PeerSnapshots(int brokerId, MetadataPeers peers, SessionThread thread, ImageHolder images) {
+    PeerSnapshots(NodeRuntime runtime, int brokerId, MetadataPeers peers, SessionThread thread, ImageHolder images) {
+        this.runtime = runtime;
+        this.encoder = runtime.pool("braid-peer-snapshots", 1);
+        this.server = new SnapshotServer(encoder);
         this.brokerId = brokerId;
         this.peers = peers;
         this.thread = thread;
@@ -49,7 +49,7 @@ final class PeerSnapshots {
 
     /** Starts to release unused snapshots periodically. */
     void expire() {
-        server.expire(System.nanoTime());
+        server.expire(runtime.nowNs());
         thread.later(this::expire, EXPIRY_INTERVAL_MS);
     }
 
@@ -59,7 +59,7 @@ final class PeerSnapshots {
         } else if (images.image().version() <= request.afterVersion()) {
             response.completeExceptionally(new IOException("the peer has no newer metadata"));
         } else {
-            server.respond(request, images.image(), 0, VendorResponse.Leader.UNKNOWN, System.nanoTime())
+            server.respond(request, images.image(), 0, VendorResponse.Leader.UNKNOWN, runtime.nowNs())
                     .thenApply(part -> response.complete(part.withChecksum()))
                     .exceptionally(response::completeExceptionally);
         }
@@ -89,7 +89,7 @@ final class PeerSnapshots {
     void download(SnapshotReferral referral, Runnable resume) {
         tried = true;
         source = peers.connector().apply(referral.peer());
-        fetch(new PeerDownload(brokerId, referral, images.image(), System.nanoTime()), resume);
+        fetch(new PeerDownload(brokerId, referral, images.image(), runtime.nowNs()), resume);
     }
 
     private void fetch(PeerDownload download, Runnable resume) {
@@ -98,7 +98,7 @@ final class PeerSnapshots {
                 if (failure != null) {
                     throw new IOException(failure.getMessage(), failure);
                 }
-                Optional<ClusterImage> image = download.onResponse(response, System.nanoTime());
+                Optional<ClusterImage> image = download.onResponse(response, runtime.nowNs());
                 if (image.isEmpty()) {
                     fetch(download, resume);
                     return;

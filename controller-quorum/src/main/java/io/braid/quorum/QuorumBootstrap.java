@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumStatusRequest;
@@ -31,6 +32,7 @@ public final class QuorumBootstrap {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_MS = 100;
 
+    private final NodeRuntime runtime;
     private final int nodeId;
     private final List<ControllerImage> configured;
     private final Path directory;
@@ -44,7 +46,12 @@ public final class QuorumBootstrap {
      * @param peers channels to the other controllers, which the caller closes
      */
     public QuorumBootstrap(
-            int nodeId, List<ControllerImage> configured, Path directory, List<ControllerChannel> peers) {
+            NodeRuntime runtime,
+            int nodeId,
+            List<ControllerImage> configured,
+            Path directory,
+            List<ControllerChannel> peers) {
+        this.runtime = runtime;
         this.nodeId = nodeId;
         this.configured = List.copyOf(configured);
         this.directory = directory;
@@ -80,7 +87,7 @@ public final class QuorumBootstrap {
             int generation = claimed.orElse(0);
             return begin(generation, generation == 0 ? first() : List.of());
         }
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        long deadlineNs = runtime.nowNs() + timeout.toNanos();
         String lastLogged = "";
         while (true) {
             BootstrapDecision decision = BootstrapDecision.decide(nodeId, configured.size(), claimed, queryPeers());
@@ -105,7 +112,7 @@ public final class QuorumBootstrap {
                 LOG.info("controller is waiting to join node={} reason=\"{}\"", nodeId, problem);
                 lastLogged = problem;
             }
-            if (System.nanoTime() - deadlineNs >= 0) {
+            if (runtime.nowNs() - deadlineNs >= 0) {
                 throw new IOException(
                         "the metadata directory is empty, and the other controllers have not confirmed whether a"
                                 + " cluster exists: " + problem);

@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumStatusRequest;
@@ -23,6 +24,7 @@ public final class QuorumClient implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final long RETRY_MS = 100;
 
+    private final NodeRuntime runtime;
     private final EventLoopGroup group;
     private final Duration timeout;
     private final ConnectOptions options;
@@ -42,6 +44,7 @@ public final class QuorumClient implements AutoCloseable {
 
     /** Creates a client with connection options, for controller listeners that use TLS. */
     public QuorumClient(String host, int port, EventLoopGroup group, Duration timeout, ConnectOptions options) {
+        this.runtime = NodeRuntime.of(group);
         this.group = group;
         this.timeout = timeout;
         this.options = options;
@@ -55,7 +58,7 @@ public final class QuorumClient implements AutoCloseable {
      * @throws IOException with a one-line message if no controller responds
      */
     public QuorumStatusResponse status() throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        long deadlineNs = runtime.nowNs() + timeout.toNanos();
         QuorumStatusResponse last = null;
         IOException failure = new IOException("no controller responded");
         while (true) {
@@ -70,7 +73,7 @@ public final class QuorumClient implements AutoCloseable {
                 failure = e;
                 useBootstrapController();
             }
-            if (System.nanoTime() - deadlineNs >= 0) {
+            if (runtime.nowNs() - deadlineNs >= 0) {
                 if (last == null) {
                     throw failure;
                 }
@@ -87,7 +90,7 @@ public final class QuorumClient implements AutoCloseable {
      *     which case it may still have been applied
      */
     public AlterQuorumResponse alter(AlterQuorumRequest request) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        long deadlineNs = runtime.nowNs() + timeout.toNanos();
         String problem = "there is no active controller";
         while (true) {
             try {
@@ -105,7 +108,7 @@ public final class QuorumClient implements AutoCloseable {
                 problem = e.getMessage();
                 useBootstrapController();
             }
-            if (System.nanoTime() - deadlineNs >= 0) {
+            if (runtime.nowNs() - deadlineNs >= 0) {
                 throw new IOException(problem);
             }
             Thread.sleep(RETRY_MS);

@@ -97,6 +97,7 @@ public final class QuorumController implements AutoCloseable {
             NetworkListener network,
             QuorumNode.FatalListener fatal)
             throws IOException, InterruptedException {
+        NodeRuntime runtime = NodeRuntime.of(group);
         List<ControllerImage> controllers = settings.service().controllers();
         int nodeId = settings.raft().self().nodeId();
         Path directory = settings.raft().directory();
@@ -112,7 +113,7 @@ public final class QuorumController implements AutoCloseable {
                     Optional.of(raft.self()).filter(self -> discovers));
             server = ControllerServer.bind(starting, settings.kafka(), settings.listener(), group, network);
             if (discovers) {
-                controllers = new ControllerDiscovery(raft, settings.seeds())
+                controllers = new ControllerDiscovery(runtime, raft, settings.seeds())
                         .await(
                                 QuorumBootstrap.blank(directory),
                                 settings.bootstrapTimeout(),
@@ -125,8 +126,8 @@ public final class QuorumController implements AutoCloseable {
                 }
             }
             if (!controllers.isEmpty()) {
-                QuorumBootstrap.Start start =
-                        new QuorumBootstrap(nodeId, controllers, directory, peers).await(settings.bootstrapTimeout());
+                QuorumBootstrap.Start start = new QuorumBootstrap(runtime, nodeId, controllers, directory, peers)
+                        .await(settings.bootstrapTimeout());
                 raft = new QuorumConfig(
                         start.self(),
                         start.voters(),
@@ -139,7 +140,7 @@ public final class QuorumController implements AutoCloseable {
                         raft.tls());
             }
             QuorumConfig config = raft;
-            node = Uninterrupted.call(NodeRuntime.SYSTEM, () -> QuorumNode.start(config, members, fatal));
+            node = Uninterrupted.call(runtime, () -> QuorumNode.start(runtime, config, members, fatal));
             ControllerService service =
                     new ControllerService(node, settings.service().withControllers(controllers));
             server.serve(service);

@@ -9,6 +9,7 @@ import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -29,15 +29,19 @@ public final class QuorumNode implements AutoCloseable {
     /** A voter that has responded within this time is considered running. */
     private static final long RUNNING_MS = 2_000;
 
+    private final NodeRuntime runtime;
     private final QuorumConfig config;
     private final MetadataReplica replica;
     private final MetadataSpace space;
     private final RaftMember member;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> clustered = new CompletableFuture<>();
-    private final OwnCommands ownCommands = new OwnCommands(Uuid.randomUuid());
+    private final OwnCommands ownCommands;
 
-    private QuorumNode(QuorumConfig config, RaftMember.Factory raft, FatalListener fatal) throws IOException {
+    private QuorumNode(NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, FatalListener fatal)
+            throws IOException {
+        this.runtime = runtime;
+        this.ownCommands = new OwnCommands(runtime.randomUuid());
         this.config = config;
         this.space = new MetadataSpace(config.directory()); // first, because the start may need the reserve
         this.replica = new MetadataReplica(fatal);
@@ -69,14 +73,18 @@ public final class QuorumNode implements AutoCloseable {
      * @param fatal notified once, with the reason, if this controller fails and the process must exit
      * @throws IOException if the directory or the port is unusable, or the directory's contents are corrupt
      */
-    public static QuorumNode start(QuorumConfig config, RaftMember.Factory raft, FatalListener fatal)
-            throws IOException {
-        return new QuorumNode(config, raft, fatal);
+    public static QuorumNode start(
+            NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, FatalListener fatal) throws IOException {
+        return new QuorumNode(runtime, config, raft, fatal);
     }
 
     /** Starts the node on Apache Ratis. */
-    public static QuorumNode start(QuorumConfig config, FatalListener fatal) throws IOException {
-        return start(config, RaftMember.RATIS, fatal);
+    public static QuorumNode start(NodeRuntime runtime, QuorumConfig config, FatalListener fatal) throws IOException {
+        return start(runtime, config, RaftMember.RATIS, fatal);
+    }
+
+    NodeRuntime runtime() {
+        return runtime;
     }
 
     /** Returns a future that completes when this controller first leads and has applied all committed entries. */

@@ -48,7 +48,7 @@ final class QuorumRequests {
 
     /** Changes the quorum. A replacement can take a few seconds, to confirm that the old controller has stopped. */
     CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request) {
-        return alter(request, System.nanoTime());
+        return alter(request, node.runtime().nowNs());
     }
 
     private CompletableFuture<AlterQuorumResponse> alter(AlterQuorumRequest request, long requestedNs) {
@@ -70,7 +70,7 @@ final class QuorumRequests {
         }
         if (request.change() == Change.REPLACE) {
             long silentMs = silentMs(request.nodeId());
-            if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - requestedNs) - silentMs > LATE_RESPONSE_MS) {
+            if (TimeUnit.NANOSECONDS.toMillis(node.runtime().nowNs() - requestedNs) - silentMs > LATE_RESPONSE_MS) {
                 return done(failed(
                         Errors.INVALID_REQUEST,
                         "controller " + request.nodeId() + " is running: stop it first, or remove it"));
@@ -79,7 +79,7 @@ final class QuorumRequests {
                 return done(request)
                         .thenComposeAsync(
                                 again -> alter(again, requestedNs),
-                                CompletableFuture.delayedExecutor(RECHECK_MS, TimeUnit.MILLISECONDS, thread));
+                                node.runtime().delayed(RECHECK_MS, TimeUnit.MILLISECONDS, thread));
             }
         }
         // Only one change can succeed on top of an image version, so this generation is unique.

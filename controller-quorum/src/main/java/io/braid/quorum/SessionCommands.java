@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
@@ -11,13 +12,20 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Sends a broker's commands to the active controller until they get a response. Owned by the session thread. */
 final class SessionCommands {
+    private final NodeRuntime runtime;
     private final SessionConfig config;
     private final SessionThread thread;
     private final KnownControllers controllers;
     private final ImageHolder images;
     private final CommandSender sender;
 
-    SessionCommands(SessionConfig config, SessionThread thread, KnownControllers controllers, ImageHolder images) {
+    SessionCommands(
+            NodeRuntime runtime,
+            SessionConfig config,
+            SessionThread thread,
+            KnownControllers controllers,
+            ImageHolder images) {
+        this.runtime = runtime;
         this.config = config;
         this.thread = thread;
         this.controllers = controllers;
@@ -28,7 +36,7 @@ final class SessionCommands {
     /** Creates a pending command whose timeout starts now. Callable from any thread. */
     CommandSender.Pending pending(Command command) {
         return new CommandSender.Pending(
-                command, System.nanoTime() + config.commandTimeout().toNanos());
+                command, runtime.nowNs() + config.commandTimeout().toNanos());
     }
 
     void submit(CommandSender.Pending pending) {
@@ -73,7 +81,7 @@ final class SessionCommands {
     }
 
     private void send(CommandSender.Pending pending) {
-        if (System.nanoTime() - pending.deadlineNs >= 0) {
+        if (runtime.nowNs() - pending.deadlineNs >= 0) {
             finish(pending, CommandResult.failed(Errors.REQUEST_TIMED_OUT, "no controller responded in time"));
             return;
         }

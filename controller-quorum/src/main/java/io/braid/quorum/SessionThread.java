@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -19,16 +20,10 @@ final class SessionThread {
     private final ScheduledThreadPoolExecutor executor;
     private volatile boolean closed;
 
-    SessionThread(SessionConfig config) {
+    SessionThread(NodeRuntime runtime, SessionConfig config) {
         this.config = config;
-        this.executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread owner =
-                    new Thread(task, "braid-session-" + config.registration().brokerId());
-            owner.setDaemon(true);
-            return owner;
-        });
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        executor.setRemoveOnCancelPolicy(true);
+        this.executor =
+                runtime.scheduler("braid-session-" + config.registration().brokerId());
     }
 
     /** Runs the task on the session thread. Returns false if the session has ended. */

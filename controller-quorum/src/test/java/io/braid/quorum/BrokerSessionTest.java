@@ -12,6 +12,7 @@ import io.braid.protocol.Api;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.netty.channel.EventLoopGroup;
@@ -53,7 +54,8 @@ class BrokerSessionTest {
 
     @BeforeEach
     void startController() throws Exception {
-        node = QuorumNode.start(QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected);
+        node = QuorumNode.start(
+                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected);
         node.ready().get(60, TimeUnit.SECONDS);
         startService(0);
     }
@@ -344,7 +346,7 @@ class BrokerSessionTest {
                 defaults.retryBackoff(),
                 defaults.commandTimeout(),
                 peers);
-        BrokerSession session = BrokerSession.start(config, controllers, TestClusters::unexpected);
+        BrokerSession session = BrokerSession.start(NodeRuntime.SYSTEM, config, controllers, TestClusters::unexpected);
         sessions.add(session);
         session.ready().get(60, TimeUnit.SECONDS);
         return session;
@@ -354,7 +356,8 @@ class BrokerSessionTest {
         ControllerChannel channel = local
                 ? service.channel()
                 : new SocketControllerChannel("127.0.0.1", server.localAddress().getPort(), group);
-        BrokerSession session = BrokerSession.start(config, List.of(channel), TestClusters::unexpected);
+        BrokerSession session =
+                BrokerSession.start(NodeRuntime.SYSTEM, config, List.of(channel), TestClusters::unexpected);
         sessions.add(session);
         return session;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ControllerImage;
 import io.braid.log.disk.CheckedProperties;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ControllerDiscovery.Seed;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
@@ -27,6 +28,7 @@ class ControllerDiscoveryTest {
     /** Controller 1 on host a, with the given ids configured for the hosts a, b and c. */
     private ControllerDiscovery discovery(int... ids) {
         return new ControllerDiscovery(
+                NodeRuntime.SYSTEM,
                 QuorumConfig.single(1, "127.0.0.1", 9094, directory),
                 IntStream.range(0, ids.length)
                         .mapToObj(i -> new Seed(ids[i], "abc".substring(i, i + 1), 9093, 9094))

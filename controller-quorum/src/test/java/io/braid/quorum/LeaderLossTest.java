@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -106,6 +107,7 @@ class LeaderLossTest {
     private static QuorumNode start(int id, List<String> setup, Duration timeout) throws IOException {
         List<Voter> voters = voters(setup);
         return QuorumNode.start(
+                NodeRuntime.SYSTEM,
                 new QuorumConfig(
                         voters.get(id - 1),
                         voters,

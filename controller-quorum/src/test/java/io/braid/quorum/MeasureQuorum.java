@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.controller.CommandResult;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -21,15 +22,16 @@ final class MeasureQuorum {
         Files.createDirectories(directory);
         long base = usedHeap();
         long started = System.nanoTime();
-        QuorumNode node = QuorumNode.start(QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
+        QuorumNode node = QuorumNode.start(
+                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
         say("start returns", started);
         node.ready().get();
         say("start to ready", started);
         long epoch = TestClusters.createWithOneBroker(node);
         say("start to registered and unfenced", started);
         ControllerService service = new ControllerService(node, LivenessConfig.DEFAULT);
-        BrokerSession session =
-                BrokerSession.start(SessionConfig.of(TestClusters.registration(1)), List.of(service.channel()));
+        BrokerSession session = BrokerSession.start(
+                NodeRuntime.SYSTEM, SessionConfig.of(TestClusters.registration(1)), List.of(service.channel()));
         session.ready().get();
         say("start to session", started);
         session.unfence().get();
@@ -74,7 +76,8 @@ final class MeasureQuorum {
         node.close();
         say("close", at);
         at = System.nanoTime();
-        node = QuorumNode.start(QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
+        node = QuorumNode.start(
+                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
         say("restart returns", at);
         node.ready().get();
         say("restart to ready", at);

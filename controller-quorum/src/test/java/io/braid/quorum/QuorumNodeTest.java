@@ -9,6 +9,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,6 +192,7 @@ class QuorumNodeTest {
         Voter self = new Voter(1, 0, "127.0.0.1", 0);
         QuorumConfig defaults = QuorumConfig.of(self, List.of(self), directory);
         QuorumNode node = QuorumNode.start(
+                NodeRuntime.SYSTEM,
                 new QuorumConfig(
                         self,
                         defaults.voters(),

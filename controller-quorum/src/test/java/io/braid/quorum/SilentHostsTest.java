@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.netty.channel.EventLoopGroup;
@@ -201,6 +202,7 @@ class SilentHostsTest {
             voters.add(new Voter(id, 0, "127.0.0.1", port));
         }
         return QuorumNode.start(
+                NodeRuntime.SYSTEM,
                 new QuorumConfig(
                         voters.get(self - 1),
                         voters,

@@ -9,6 +9,7 @@ import io.braid.image.ControllerImage;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -308,6 +309,7 @@ final class TestQuorum implements AutoCloseable {
         List<ControllerChannel> channels = new ArrayList<>();
         configured.forEach(c -> channels.add(new SocketControllerChannel(c, group)));
         BrokerSession session = BrokerSession.start(
+                NodeRuntime.SYSTEM,
                 new SessionConfig(
                         defaults.registration(),
                         Duration.ofMillis(100),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ class ThreeVotersTest {
         for (Voter voter : voters) {
             QuorumConfig defaults = QuorumConfig.of(voter, voters, directory.resolve("node-" + voter.nodeId()));
             nodes.add(QuorumNode.start(
+                    NodeRuntime.SYSTEM,
                     new QuorumConfig(
                             voter,
                             voters,

@@ -283,7 +283,10 @@ public final class LogDirectory implements AutoCloseable {
      * append of a process, and no producer should wait for that. Blocks; must not be called concurrently.
      */
     public void warmUpAppend() throws IOException {
-        LogFiles files = new LogFiles(path.resolve(REHEARSAL_DIRECTORY));
+        LogFiles files = new LogFiles(
+                path.resolve(REHEARSAL_DIRECTORY),
+                SegmentStore.LOCAL,
+                state.runtime().random());
         files.removeQueues(); // left over from a killed process
         Path queue = Files.createDirectories(files.queue(0));
         long bytes = SegmentWriter.HEAD_BYTES + SegmentWriter.TAIL_BYTES;

@@ -33,6 +33,7 @@ import io.braid.log.store.MemoryStore;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ final class ArchivedShard implements AutoCloseable {
     };
 
     final MemoryStore store = new MemoryStore();
-    final MeteredStore metered = new MeteredStore(store);
+    final MeteredStore metered = new MeteredStore(NodeRuntime.SYSTEM, store);
     final List<Replica> replicas = new ArrayList<>();
     RetentionPolicy policy = POLICY;
     Replica leader;
@@ -207,6 +208,7 @@ final class ArchivedShard implements AutoCloseable {
         Replica(int id, boolean compress) {
             Path scratch = newDirectory();
             remote = new RemoteStorage(
+                    NodeRuntime.SYSTEM,
                     new SharedStore(),
                     new RemoteSettings(
                             compress,

@@ -12,6 +12,7 @@ import io.braid.image.ClusterImage;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.store.MeteredStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +42,8 @@ final class ArchiveRole implements AutoCloseable {
         RemoteStorageSettings settings = config.remoteStorage();
         this.store = settings.url()
                 .filter(url -> config.node().isBroker())
-                .map(url -> new MeteredStore(platform.stores().apply(settings)));
+                .map(url ->
+                        new MeteredStore(NodeRuntime.SYSTEM, platform.stores().apply(settings)));
         LongSupplier monotonicMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         this.fenced = store.map(metered -> new FencedStore(
                 metered,
@@ -51,6 +53,7 @@ final class ArchiveRole implements AutoCloseable {
                 settings.deleteGraceMs(),
                 monotonicMs));
         this.storage = new RemoteStorage(
+                NodeRuntime.SYSTEM,
                 fenced.orElse(null),
                 logSettings(settings, config.values()),
                 () -> scratch,

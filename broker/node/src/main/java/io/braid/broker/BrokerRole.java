@@ -279,6 +279,7 @@ final class BrokerRole implements AutoCloseable {
         this.fatal.set(fatal);
         SessionConfig defaults = SessionConfig.of(registration(cleanShutdownEpoch));
         session = BrokerSession.start(
+                NodeRuntime.SYSTEM,
                 new SessionConfig(
                         defaults.registration(),
                         clusterId,

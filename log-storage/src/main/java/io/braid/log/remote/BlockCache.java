@@ -191,8 +191,8 @@ public final class BlockCache implements AutoCloseable {
         }
     }
 
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(remote.runtime().nowNs());
     }
 
     private void check(Block block, long nowMs) throws IOException {
@@ -214,8 +214,8 @@ public final class BlockCache implements AutoCloseable {
         return pause;
     }
 
-    static CompletableFuture<Void> delay() {
-        return new CompletableFuture<Void>().completeOnTimeout(null, PAUSE_MS, TimeUnit.MILLISECONDS);
+    CompletableFuture<Void> delay() {
+        return remote.runtime().completeOnTimeout(new CompletableFuture<Void>(), null, PAUSE_MS);
     }
 
     /** Queues the absent blocks of a range, and returns false if the budget ran out. */

@@ -144,7 +144,7 @@ public final class ObjectReader implements RangeReader {
     public void scan(BitSet blocks) throws IOException {
         int count = blocks.cardinality();
         while (count > cache.slots() / SMALL_SCAN && !cache.admitScan(object, count)) {
-            RemoteWaits.await(BlockCache.delay());
+            RemoteWaits.await(cache.delay());
         }
         prefetch(blocks, Urgency.SOON);
     }

@@ -3,11 +3,11 @@ package io.braid.log.remote;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -24,13 +23,15 @@ import java.util.function.Supplier;
 /** The object store of a node, with the threads, cache and scratch directory that its logs share. Thread-safe. */
 public final class RemoteStorage implements AutoCloseable {
     /** The storage of a node without {@code remote.storage.url}. */
-    public static final RemoteStorage NONE = new RemoteStorage(null, RemoteSettings.DEFAULTS, null, () -> "", () -> 0);
+    public static final RemoteStorage NONE =
+            new RemoteStorage(NodeRuntime.SYSTEM, null, RemoteSettings.DEFAULTS, null, () -> "", () -> 0);
 
     private static final int REQUEST_THREADS = 32;
     private static final int UPLOADS = 2;
     private static final int OTHER_JOBS = 4;
     private static final long IDLE_THREAD_S = 60;
 
+    private final NodeRuntime runtime;
     private final ObjectStore store;
     private final RemoteSettings settings;
     private final Supplier<Path> scratch;
@@ -40,8 +41,8 @@ public final class RemoteStorage implements AutoCloseable {
     private final SettingsErrors settingsErrors = new SettingsErrors();
     private final Semaphore uploads = new Semaphore(UPLOADS);
     private final Semaphore otherJobs = new Semaphore(OTHER_JOBS);
-    private final ExecutorService requests = threads("braid-store", REQUEST_THREADS);
-    private final ExecutorService jobs = threads("braid-archive", UPLOADS + OTHER_JOBS);
+    private final ExecutorService requests;
+    private final ExecutorService jobs;
     private final AtomicLong checksReservedUntilMs = new AtomicLong(Long.MIN_VALUE);
     private volatile Pins pins = (any, keys) -> {};
     private volatile boolean writable;
@@ -66,11 +67,15 @@ public final class RemoteStorage implements AutoCloseable {
      * @param clusterId is called only for a log that has entries or leads
      */
     public RemoteStorage(
+            NodeRuntime runtime,
             ObjectStore store,
             RemoteSettings settings,
             Supplier<Path> scratch,
             Supplier<String> clusterId,
             LongSupplier monotonicMs) {
+        this.runtime = runtime;
+        this.requests = threads("braid-store", REQUEST_THREADS);
+        this.jobs = threads("braid-archive", UPLOADS + OTHER_JOBS);
         this.store = store;
         this.settings = settings;
         this.scratch = scratch;
@@ -79,15 +84,12 @@ public final class RemoteStorage implements AutoCloseable {
         this.cache = new BlockCache(this, settings.cacheBytes());
     }
 
-    private static ExecutorService threads(String name, int count) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                count, count, IDLE_THREAD_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    private ExecutorService threads(String name, int count) {
+        return runtime.pool(name, count, IDLE_THREAD_S, new LinkedBlockingQueue<>());
+    }
+
+    NodeRuntime runtime() {
+        return runtime;
     }
 
     public ObjectStore store() throws StoreException {
@@ -130,8 +132,7 @@ public final class RemoteStorage implements AutoCloseable {
     }
 
     public ObjectName newName(int leaderEpoch) {
-        UUID random = UUID.randomUUID();
-        return new ObjectName(leaderEpoch, random.getMostSignificantBits() ^ random.getLeastSignificantBits());
+        return new ObjectName(leaderEpoch, runtime.random().nextLong());
     }
 
     /** Lets leaders create archives, once the cluster's {@code metadata.version} allows their log entries. */

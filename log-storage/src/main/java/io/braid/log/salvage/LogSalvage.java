@@ -47,7 +47,7 @@ public final class LogSalvage implements AutoCloseable {
             throws IOException {
         this.shard = shard;
         this.remote = new RemoteStorage(
-                target, RemoteSettings.DEFAULTS, () -> directory.resolve("cache"), () -> clusterId, () -> 0);
+                runtime, target, RemoteSettings.DEFAULTS, () -> directory.resolve("cache"), () -> clusterId, () -> 0);
         try {
             this.scratch = LogDirectory.open(
                     directory,

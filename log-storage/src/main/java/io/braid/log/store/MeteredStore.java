@@ -1,9 +1,9 @@
 package io.braid.log.store;
 
+import io.braid.protocol.runtime.NodeClock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
 
 /**
  * Measures the calls to a store. A call counts as one request, even if the store retries it or splits it into pages. A
@@ -23,18 +23,14 @@ public final class MeteredStore extends InterceptingStore {
     /** A failed request. */
     public record Failure(long timeMs, StoreOperation operation, StoreException.Kind kind, String message) {}
 
-    private final LongSupplier clockMs;
+    private final NodeClock clock;
     private final Map<StoreOperation, Totals> totals = new ConcurrentHashMap<>();
     private volatile Optional<Failure> lastFailure = Optional.empty();
     private volatile long lastSuccessMs = -1;
 
-    public MeteredStore(ObjectStore store) {
-        this(store, System::currentTimeMillis);
-    }
-
-    public MeteredStore(ObjectStore store, LongSupplier clockMs) {
+    public MeteredStore(NodeClock clock, ObjectStore store) {
         super(store);
-        this.clockMs = clockMs;
+        this.clock = clock;
     }
 
     public Totals totals(StoreOperation operation) {
@@ -53,22 +49,22 @@ public final class MeteredStore extends InterceptingStore {
 
     @Override
     protected void intercept(StoreOperation operation, Request request) throws StoreException {
-        long start = System.nanoTime();
+        long start = clock.nowNs();
         long bytes = 0;
         int errors = 0;
         try {
             bytes = request.send();
-            lastSuccessMs = clockMs.getAsLong();
+            lastSuccessMs = clock.wallMs();
         } catch (StoreException e) {
             if (e.kind() == StoreException.Kind.MISSING) {
-                lastSuccessMs = clockMs.getAsLong();
+                lastSuccessMs = clock.wallMs();
             } else {
                 errors = 1;
-                lastFailure = Optional.of(new Failure(clockMs.getAsLong(), operation, e.kind(), e.getMessage()));
+                lastFailure = Optional.of(new Failure(clock.wallMs(), operation, e.kind(), e.getMessage()));
             }
             throw e;
         } finally {
-            totals.merge(operation, new Totals(1, bytes, errors, System.nanoTime() - start), Totals::plus);
+            totals.merge(operation, new Totals(1, bytes, errors, clock.nowNs() - start), Totals::plus);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.braid.log.store.MemoryStore;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class BlockCacheTest {
     private static final int BLOCKS = 96;
 
     private final MemoryStore store = new MemoryStore();
-    private final MeteredStore metered = new MeteredStore(store);
+    private final MeteredStore metered = new MeteredStore(NodeRuntime.SYSTEM, store);
     private final byte[] data = new byte[BLOCKS * BLOCK];
 
     @TempDir
@@ -43,6 +44,7 @@ class BlockCacheTest {
 
     private void open(int slots) throws IOException {
         remote = new RemoteStorage(
+                NodeRuntime.SYSTEM,
                 metered,
                 new RemoteSettings(false, 1 << 20, 1000, (long) slots * BLOCK, 0, 0),
                 () -> directory.resolve("scratch"),

@@ -71,11 +71,12 @@ final class PointShard implements Closeable {
     private void load(RestoreNode node, OpenPoint point) throws IOException, LogDirectoryException {
         PointId pointId = point.point().id();
         remote = new RemoteStorage(
+                node.runtime(),
                 point.store(),
                 RemoteSettings.DEFAULTS.withCacheBytes(CACHE_BYTES),
                 () -> path.resolve("cache"),
                 pointId::clusterId,
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                () -> TimeUnit.NANOSECONDS.toMillis(node.runtime().nowNs()));
         LogConfig config = LogConfig.defaults()
                 .withRemote(remote)
                 .withMinFreeBytes(node.reservedBytes() + CACHE_BYTES)

@@ -8,6 +8,7 @@ import io.braid.image.Restore;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -144,7 +145,7 @@ final class RestoreDriver implements AutoCloseable {
 
     private OpenPoint load(Restore restore) throws IOException {
         return OpenPoint.load(
-                new MeteredStore(node.store().orElseThrow()),
+                new MeteredStore(NodeRuntime.SYSTEM, node.store().orElseThrow()),
                 new PointId(node.image().clusterId(), restore.point()),
                 node.image());
     }

@@ -9,6 +9,7 @@ import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class RestorePlanner {
     RestorePlanner(RestoreNode node, RestoreSpec spec) {
         this.node = node;
         this.spec = spec;
-        this.store = new MeteredStore(node.store().orElseThrow());
+        this.store = new MeteredStore(NodeRuntime.SYSTEM, node.store().orElseThrow());
         this.points = new RestorePoints(store, node.image().clusterId());
     }
 

@@ -9,6 +9,7 @@ import io.braid.log.store.MeteredStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException.Kind;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -20,7 +21,19 @@ import org.junit.jupiter.api.Test;
 class MemoryStoreTest extends StoreContract {
     private final MemoryStore memory = new MemoryStore();
     private final AtomicLong clock = new AtomicLong(1);
-    private final MeteredStore metered = new MeteredStore(memory, clock::get);
+    private final MeteredStore metered = new MeteredStore(
+            new NodeClock() {
+                @Override
+                public long nowNs() {
+                    return System.nanoTime();
+                }
+
+                @Override
+                public long wallMs() {
+                    return clock.get();
+                }
+            },
+            memory);
 
     @Override
     ObjectStore openEmpty() {
