@@ -1,9 +1,6 @@
 package io.braid.protocol.limit;
 
 import io.braid.protocol.Principal;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -12,7 +9,7 @@ import java.util.function.Supplier;
  * one queued task of each other user. Callers must bound the queue. Thread-safe.
  */
 public final class ConcurrencyLimiter {
-    private final Map<Principal, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>(); // guarded by this
+    private final FairQueue<Principal, Runnable> waiting = new FairQueue<>(); // guarded by this
     private int free; // guarded by this
 
     /** Whether a thread is starting waiting tasks. Tasks that complete immediately would otherwise recurse. */
@@ -43,7 +40,7 @@ public final class ConcurrencyLimiter {
         };
         synchronized (this) {
             if (free == 0 || starting) {
-                waiting.computeIfAbsent(user, key -> new ArrayDeque<>()).add(turn);
+                waiting.add(user, turn);
                 return result;
             }
             free--;
@@ -55,17 +52,6 @@ public final class ConcurrencyLimiter {
     /** Runs the node's own tasks, in order. */
     public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> task) {
         return submit(Principal.ANONYMOUS, task);
-    }
-
-    /** Removes the first task of the first waiting user, and moves that user to the end of the queue. */
-    private Runnable poll() {
-        Principal user = waiting.keySet().iterator().next();
-        ArrayDeque<Runnable> tasks = waiting.remove(user);
-        Runnable first = tasks.remove();
-        if (!tasks.isEmpty()) {
-            waiting.put(user, tasks);
-        }
-        return first;
     }
 
     private void next() {
@@ -87,6 +73,6 @@ public final class ConcurrencyLimiter {
             return null;
         }
         free--;
-        return poll();
+        return waiting.remove();
     }
 }

@@ -3,10 +3,11 @@ package io.braid.broker.admin;
 import io.braid.broker.descriptor.ApiDescriptor.Listing;
 import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.handler.ResponseMemory;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
-import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
@@ -20,9 +21,7 @@ public final class ListingQueue implements RequestHandler {
     private final RequestHandler next;
     private final Listing listing;
 
-    // Guarded by this.
-    private final ArrayDeque<RequestContext> waiting = new ArrayDeque<>();
-    private int running;
+    private final ConcurrencyLimiter limiter = new ConcurrencyLimiter(MAX_RUNNING);
 
     private ListingQueue(RequestHandler next, Listing listing) {
         this.listing = listing;
@@ -42,36 +41,28 @@ public final class ListingQueue implements RequestHandler {
     public void handle(RequestContext request) {
         if (ApiDescriptors.of(request.apiKey()).listing() != listing) {
             next.handle(request);
-        } else if (startsOrWaits(request)) {
-            start(request);
+            return;
+        }
+        CompletableFuture<Void> admitted = new CompletableFuture<>();
+        CompletableFuture<Void> built = new CompletableFuture<>();
+        var unused = limiter.submit(() -> {
+            admitted.complete(null);
+            return built;
+        });
+        Runnable start = () -> {
+            ResponseMemory.of(request).whenBuilt(() -> built.complete(null));
+            next.handle(request);
+        };
+        if (admitted.isDone()) {
+            start.run();
+        } else {
+            unused = admitted.thenRun(() -> resume(request, start));
         }
     }
 
-    private synchronized boolean startsOrWaits(RequestContext request) {
-        if (running == MAX_RUNNING) {
-            waiting.add(request);
-            return false;
-        }
-        running++;
-        return true;
-    }
-
-    private void start(RequestContext request) {
-        ResponseMemory.of(request).whenBuilt(this::startNext);
-        next.handle(request);
-    }
-
-    private void startNext() {
-        RequestContext request;
-        synchronized (this) {
-            request = waiting.poll();
-            if (request == null) {
-                running--;
-                return;
-            }
-        }
+    private static void resume(RequestContext request, Runnable start) {
         try {
-            request.connection().eventLoop().execute(request.confined(() -> start(request)));
+            request.connection().eventLoop().execute(request.confined(start));
         } catch (RejectedExecutionException e) {
             request.close("the node is stopping");
         }

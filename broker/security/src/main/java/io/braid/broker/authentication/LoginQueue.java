@@ -1,10 +1,9 @@
 package io.braid.broker.authentication;
 
+import io.braid.protocol.limit.FairQueue;
 import java.net.InetAddress;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,23 +23,11 @@ public final class LoginQueue {
     /** The estimated heap usage of a queued check, excluding its message. */
     static final int OVERHEAD_BYTES = 256;
 
-    private record Check(int bytes, Runnable action) {}
-
-    private static final class Lane {
-        final InetAddress address;
-        final Queue<Check> ready = new ArrayDeque<>(2);
-        int bytes;
-
-        Lane(InetAddress address) {
-            this.address = address;
-        }
-    }
+    private record Check(InetAddress from, int bytes, Runnable action) {}
 
     private final Executor threads;
-    private final Map<InetAddress, Lane> lanes = new HashMap<>();
-    /** The lanes that have a ready check. */
-    private final Queue<Lane> turns = new ArrayDeque<>();
-
+    private final FairQueue<InetAddress, Check> ready = new FairQueue<>();
+    private final Map<InetAddress, Integer> bytesByAddress = new HashMap<>();
     private int bytes;
 
     /**
@@ -67,44 +54,31 @@ public final class LoginQueue {
      * @throws RejectedExecutionException if the queue or the share of the address is full
      */
     void submitAfter(CompletableFuture<?> condition, InetAddress from, int messageBytes, Runnable action) {
-        Check check = new Check(messageBytes + OVERHEAD_BYTES, action);
-        Lane lane = reserve(from, check.bytes());
+        Check check = new Check(from, messageBytes + OVERHEAD_BYTES, action);
+        reserve(from, check.bytes());
         var unused = condition.whenComplete((result, failure) -> {
-            add(lane, check);
+            add(check);
             threads.execute(() -> next().run());
         });
     }
 
-    private synchronized Lane reserve(InetAddress from, int size) {
-        Lane lane = lanes.getOrDefault(from, new Lane(from));
-        if (size > MAX_BYTES - bytes || size > MAX_ADDRESS_BYTES - lane.bytes) {
+    private synchronized void reserve(InetAddress from, int size) {
+        if (size > MAX_BYTES - bytes || size > MAX_ADDRESS_BYTES - bytesByAddress.getOrDefault(from, 0)) {
             throw new RejectedExecutionException("waiting logins have reached the limit of " + MAX_BYTES
                     + " bytes per node or " + MAX_ADDRESS_BYTES + " bytes per address");
         }
-        lanes.put(from, lane);
-        lane.bytes += size;
+        bytesByAddress.merge(from, size, Integer::sum);
         bytes += size;
-        return lane;
     }
 
-    private synchronized void add(Lane lane, Check check) {
-        if (lane.ready.isEmpty()) {
-            turns.add(lane);
-        }
-        lane.ready.add(check);
+    private synchronized void add(Check check) {
+        ready.add(check.from(), check);
     }
 
     private synchronized Runnable next() {
-        Lane lane = turns.remove();
-        Check check = lane.ready.remove();
-        if (!lane.ready.isEmpty()) {
-            turns.add(lane);
-        }
+        Check check = ready.remove();
         bytes -= check.bytes();
-        lane.bytes -= check.bytes();
-        if (lane.bytes == 0) {
-            lanes.remove(lane.address);
-        }
+        bytesByAddress.compute(check.from(), (from, held) -> held == check.bytes() ? null : held - check.bytes());
         return check.action();
     }
 }
