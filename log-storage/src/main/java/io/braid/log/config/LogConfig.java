@@ -70,145 +70,92 @@ public record LogConfig(
     }
 
     public LogConfig withSegmentBytes(long min, long max) {
-        return new LogConfig(
-                min,
-                max,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.segmentBytesMin = min;
+        copy.segmentBytesMax = max;
+        return copy.build();
     }
 
     public LogConfig withRollMs(long ms) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                ms,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.rollMs = ms;
+        return copy.build();
     }
 
     /** Returns a copy with a different flush interval and producer expiration time. */
     public LogConfig withTimes(long newFlushIntervalMs, long newProducerExpiryMs) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                newFlushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                newProducerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.flushIntervalMs = newFlushIntervalMs;
+        copy.producerExpiryMs = newProducerExpiryMs;
+        return copy.build();
     }
 
     public LogConfig withCheckpointMinBytes(long bytes) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                bytes,
-                minFreeBytes,
-                producerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.checkpointMinBytes = bytes;
+        return copy.build();
     }
 
     public LogConfig withMinFreeBytes(long bytes) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                bytes,
-                producerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.minFreeBytes = bytes;
+        return copy.build();
     }
 
     public LogConfig withRewrite(RewriteConfig when) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                state,
-                formats,
-                when,
-                remote);
+        Copy copy = new Copy();
+        copy.rewrite = when;
+        return copy.build();
     }
 
     public LogConfig withState(StateBudget budget, LogFormats allowed) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                budget,
-                allowed,
-                rewrite,
-                remote);
+        Copy copy = new Copy();
+        copy.state = budget;
+        copy.formats = allowed;
+        return copy.build();
     }
 
     public LogConfig withRemote(RemoteStorage storage) {
-        return new LogConfig(
-                segmentBytesMin,
-                segmentBytesMax,
-                rollMs,
-                flush,
-                flushBytes,
-                flushIntervalMs,
-                checkpointMinBytes,
-                minFreeBytes,
-                producerExpiryMs,
-                state,
-                formats,
-                rewrite,
-                storage);
+        Copy copy = new Copy();
+        copy.remote = storage;
+        return copy.build();
     }
 
     private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
+        }
+    }
+
+    /** The settings that a copy can change, which start with the current values. */
+    private final class Copy {
+        long segmentBytesMin = segmentBytesMin();
+        long segmentBytesMax = segmentBytesMax();
+        long rollMs = rollMs();
+        long flushIntervalMs = flushIntervalMs();
+        long checkpointMinBytes = checkpointMinBytes();
+        long minFreeBytes = minFreeBytes();
+        long producerExpiryMs = producerExpiryMs();
+        StateBudget state = state();
+        LogFormats formats = formats();
+        RewriteConfig rewrite = rewrite();
+        RemoteStorage remote = remote();
+
+        LogConfig build() {
+            return new LogConfig(
+                    segmentBytesMin,
+                    segmentBytesMax,
+                    rollMs,
+                    flush,
+                    flushBytes,
+                    flushIntervalMs,
+                    checkpointMinBytes,
+                    minFreeBytes,
+                    producerExpiryMs,
+                    state,
+                    formats,
+                    rewrite,
+                    remote);
         }
     }
 }

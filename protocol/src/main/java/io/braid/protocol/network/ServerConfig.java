@@ -77,112 +77,78 @@ public record ServerConfig(
     }
 
     public ServerConfig withMaxFrameBytes(int maxFrameBytes, int maxPlainFrameBytes) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.maxFrameBytes = maxFrameBytes;
+        copy.maxPlainFrameBytes = maxPlainFrameBytes;
+        return copy.build();
     }
 
     public ServerConfig withConnections(ConnectionQuota connections) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.connections = connections;
+        return copy.build();
     }
 
     public ServerConfig withTimeouts(Duration idleTimeout, Duration frameTimeout) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.idleTimeout = idleTimeout;
+        copy.frameTimeout = frameTimeout;
+        return copy.build();
     }
 
     /** Returns a copy with the given per-connection limits and shared limit. */
     public ServerConfig withInFlight(
             int maxInFlightRequests, long maxInFlightBytes, int maxUnsentBytes, InFlightBytes inFlightBytes) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.maxInFlightRequests = maxInFlightRequests;
+        copy.maxInFlightBytes = maxInFlightBytes;
+        copy.maxUnsentBytes = maxUnsentBytes;
+        copy.inFlightBytes = inFlightBytes;
+        return copy.build();
     }
 
     public ServerConfig withSecurity(ListenerSecurity security) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.security = security;
+        return copy.build();
     }
 
     public ServerConfig withBudgets(ClientBudgets budgets) {
-        return new ServerConfig(
-                listener,
-                host,
-                port,
-                maxFrameBytes,
-                maxPlainFrameBytes,
-                connections,
-                idleTimeout,
-                frameTimeout,
-                maxInFlightRequests,
-                maxInFlightBytes,
-                maxUnsentBytes,
-                inFlightBytes,
-                security,
-                budgets);
+        Copy copy = new Copy();
+        copy.budgets = budgets;
+        return copy.build();
+    }
+
+    /** The settings that a copy can change, which start with the current values. */
+    private final class Copy {
+        int maxFrameBytes = maxFrameBytes();
+        int maxPlainFrameBytes = maxPlainFrameBytes();
+        ConnectionQuota connections = connections();
+        Duration idleTimeout = idleTimeout();
+        Duration frameTimeout = frameTimeout();
+        int maxInFlightRequests = maxInFlightRequests();
+        long maxInFlightBytes = maxInFlightBytes();
+        int maxUnsentBytes = maxUnsentBytes();
+        InFlightBytes inFlightBytes = inFlightBytes();
+        ListenerSecurity security = security();
+        ClientBudgets budgets = budgets();
+
+        ServerConfig build() {
+            return new ServerConfig(
+                    listener,
+                    host,
+                    port,
+                    maxFrameBytes,
+                    maxPlainFrameBytes,
+                    connections,
+                    idleTimeout,
+                    frameTimeout,
+                    maxInFlightRequests,
+                    maxInFlightBytes,
+                    maxUnsentBytes,
+                    inFlightBytes,
+                    security,
+                    budgets);
+        }
     }
 }
