@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -101,13 +100,6 @@ class HashTrieTest {
         assertThat(trie.size()).isEqualTo(model.size());
         model.forEach((key, entry) -> assertThat(trie.get(key)).isEqualTo(entry));
         assertThat(trie.get(1_000)).isNull();
-        Integer[] keys =
-                Stream.concat(Stream.of(1_000), model.keySet().stream()).toArray(Integer[]::new);
-        Object[] found = new Object[keys.length];
-        trie.getAll(keys, keys.length, found);
-        for (int i = 0; i < keys.length; i++) {
-            assertThat(found[i]).isEqualTo(model.get(keys[i]));
-        }
     }
 
     private static void assertDifference(

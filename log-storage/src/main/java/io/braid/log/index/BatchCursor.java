@@ -135,10 +135,6 @@ public final class BatchCursor {
         return leaderEpoch;
     }
 
-    public long maxTimestamp() {
-        return maxTimestamp;
-    }
-
     /** Returns the LSN of the batch's entry, or -1 if the index does not store it. */
     public long lsn() {
         return lsn;

@@ -19,8 +19,6 @@ final class IndexFormat {
     /** The section type of the first fence level. Higher levels use consecutive types. */
     static final int FENCES = 16;
 
-    static final int MAX_FENCE_LEVELS = 8;
-
     static final Set<Integer> KNOWN =
             Set.of(1, DIRECTORY, BATCHES, MARKS, PACKED_PAGES, PACKED_FENCES, 16, 17, 18, 19, 20, 21, 22, 23);
 

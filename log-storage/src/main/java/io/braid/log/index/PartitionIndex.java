@@ -94,14 +94,6 @@ public class PartitionIndex {
     }
 
     /**
-     * Returns the leader epoch of the batch that contains {@code offset} or of the newest batch before it, or -1 if
-     * there is none.
-     */
-    public int leaderEpochAt(long offset) throws IOException {
-        return floor(offset).map(BatchLocation::leaderEpoch).orElse(-1);
-    }
-
-    /**
      * Returns the oldest batch with a maximum timestamp of at least {@code timestamp}. The log start offset can be
      * inside a batch; if the matching record precedes it, search again from the end of that batch.
      */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A snapshot of a log's entries, addressed by LSN. Immutable and thread-safe. */
-public final class EntryView implements OrderedLog {
+public final class EntryView {
     private final SegmentSet set;
     private final List<Segment> segments;
     private final CompactedSet compacted;
@@ -52,13 +52,11 @@ public final class EntryView implements OrderedLog {
     }
 
     /** Returns the lowest LSN from which all entries are readable. */
-    @Override
     public long startLsn() {
         return startLsn;
     }
 
     /** Returns the exclusive end of the view. */
-    @Override
     public long nextLsn() {
         return nextLsn;
     }
@@ -67,7 +65,6 @@ public final class EntryView implements OrderedLog {
      * Returns the lowest LSN that may still be stored, including in sorted and compacted segments, or {@link #nextLsn}
      * if the log is empty.
      */
-    @Override
     public long firstLsn() {
         long first = segments.isEmpty() ? nextLsn : segments.get(0).firstLsn();
         for (CompactedSet.Member member : compacted.members()) {
@@ -81,7 +78,6 @@ public final class EntryView implements OrderedLog {
     }
 
     /** Throws if the set of compacted segments has changed since this view was taken. */
-    @Override
     public void checkNotCompacted() throws SegmentDeletedException {
         compacted.verify();
     }
@@ -95,12 +91,11 @@ public final class EntryView implements OrderedLog {
     record Extent(Segment segment, long endLsn, long endPosition) {}
 
     /** Returns the mapping between LSNs and log-wide offsets. */
-    @Override
     public LogOffsets offsets() {
         return offsets;
     }
 
-    @Override
+    /** See {@link LogOrderReader#read}. The reader keeps its position between calls. */
     public long read(
             LogOrderReader reader,
             long fromOffset,
@@ -119,7 +114,7 @@ public final class EntryView implements OrderedLog {
         return next;
     }
 
-    @Override
+    /** Like {@link #read}, but never blocks. Returns -1, and offers no batch, unless {@link RecentBatches} has the range. */
     public long readRecent(
             long fromOffset, long endOffset, int maxBytes, LogOrderReader.Topics topics, LogOrderReader.Sink sink)
             throws IOException {
@@ -129,7 +124,7 @@ public final class EntryView implements OrderedLog {
         return lsn < 0 ? lsn : Math.max(fromOffset, offsets.of(lsn));
     }
 
-    @Override
+    /** Returns whether partitions may have batches in the older format of {@link LogOffsets}, which a read can miss. May block. */
     public boolean mayHoldUncounted(LogOrderReader.Topics selected) throws IOException {
         if (offsets.countedFrom() == 0) {
             return false;
@@ -148,14 +143,13 @@ public final class EntryView implements OrderedLog {
         return false;
     }
 
-    @Override
+    /** See {@link LogOrderReader#find}. */
     public Optional<OffsetAndTimestamp> find(
             LogOrderReader reader, long timestampMs, long endOffset, LogOrderReader.Topics topics) throws IOException {
         return reader.find(this, timestampMs, endOffset, topics);
     }
 
     /** Returns the span that contains an offset, the first span for a lower offset, or empty at the log's end. */
-    @Override
     public Optional<SegmentSpan> spanFrom(long offset) {
         long lsn = Math.max(offsets.lsn(offset), firstLsn());
         if (lsn >= nextLsn) {
@@ -171,7 +165,6 @@ public final class EntryView implements OrderedLog {
     }
 
     /** Returns the span that contains the offset before this one; empty at the start of the log. */
-    @Override
     public Optional<SegmentSpan> spanBefore(long offset) {
         return offset <= offsets.of(firstLsn()) ? Optional.empty() : spanFrom(offset - 1);
     }

@@ -3,7 +3,6 @@ package io.braid.log.read;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
-import java.util.List;
 
 /**
  * The range of {@link LogOffsets} that one segment covers, or the gap between two segments. In both cases, compacted
@@ -35,11 +34,6 @@ public final class SegmentSpan {
         this.endLsn = endLsn;
         this.compacted = compacted;
         this.offsets = offsets;
-    }
-
-    /** Returns a span that has no segment and no index, so a scan reads all of it. */
-    public static SegmentSpan withoutSegment(long fromLsn, long endLsn, LogOffsets offsets) {
-        return new SegmentSpan(null, fromLsn, endLsn, CompactedSet.of(List.of()), offsets);
     }
 
     public long fromOffset() {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Stores runs on the heap, for the simulation and for tests. Thread-safe. */
+/** Stores runs on the heap, for benchmarks and tests. Thread-safe. */
 public final class MemoryRuns implements RunStore {
     private final Map<Long, byte[]> runs = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();

@@ -60,7 +60,6 @@ public final class PartitionTable {
     private int size;
     private int cachedRows;
     private long changes;
-    private long added;
     private boolean startsMoved;
     private int limit;
 
@@ -129,7 +128,6 @@ public final class PartitionTable {
         hasAllProducers(row, true);
         onChanged(row);
         size++;
-        added++;
         return row;
     }
 
@@ -479,7 +477,7 @@ public final class PartitionTable {
      */
     public PartitionTableSnapshot snapshot() {
         return new PartitionTableSnapshot(
-                rows.snapshot(), copies.snapshot(), byPartition.snapshot(), size, cachedRows, added, limit);
+                rows.snapshot(), copies.snapshot(), byPartition.snapshot(), size, cachedRows, limit);
     }
 
     /** Returns the exact heap size of this table's arrays. */

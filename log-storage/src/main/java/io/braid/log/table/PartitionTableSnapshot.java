@@ -10,7 +10,6 @@ public final class PartitionTableSnapshot {
     private final LinearHash.Buckets byPartition;
     private final int size;
     private final int cachedRows;
-    private final long added;
     private final int limit;
 
     PartitionTableSnapshot(
@@ -19,14 +18,12 @@ public final class PartitionTableSnapshot {
             LinearHash.Buckets byPartition,
             int size,
             int cachedRows,
-            long added,
             int limit) {
         this.rows = rows;
         this.copies = copies;
         this.byPartition = byPartition;
         this.size = size;
         this.cachedRows = cachedRows;
-        this.added = added;
         this.limit = limit;
     }
 
@@ -37,11 +34,6 @@ public final class PartitionTableSnapshot {
 
     public int cachedRows() {
         return cachedRows;
-    }
-
-    /** Returns the number of partitions ever added. Comparing two values reveals new partitions. */
-    public long added() {
-        return added;
     }
 
     /** Returns the row of a cached partition, or -1. */

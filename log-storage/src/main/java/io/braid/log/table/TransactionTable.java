@@ -376,11 +376,6 @@ public final class TransactionTable {
         storedAborts = true;
     }
 
-    /** Returns the approximate heap size. */
-    public long heapBytes() {
-        return open.heapBytes() + abortedBytes + 12L * aborted.capacity();
-    }
-
     /**
      * Returns an immutable snapshot. Costs a few bytes per open transaction and per partition with aborted
      * transactions.

@@ -91,7 +91,8 @@ class PartitionIndexTest {
         Optional<BatchLocation> floor = index.floor(offset);
         if (expected.isPresent()) {
             assertThat(floor).isEqualTo(expected);
-            assertThat(index.leaderEpochAt(offset)).isEqualTo(expected.get().leaderEpoch());
+            assertThat(index.floor(offset).orElseThrow().leaderEpoch())
+                    .isEqualTo(expected.get().leaderEpoch());
         } else {
             assertThat(floor.filter(batch -> batch.lastOffset() >= logStart)).isEmpty();
         }

@@ -11,7 +11,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -119,10 +118,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Fra
 
     void onClose(Runnable action) {
         ended.thenRun(action);
-    }
-
-    EventExecutor eventLoop() {
-        return context.executor();
     }
 
     void close() {

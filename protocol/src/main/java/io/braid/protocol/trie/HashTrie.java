@@ -71,42 +71,6 @@ public final class HashTrie<K, E> {
     }
 
     /**
-     * Looks up many keys in lockstep. In a large trie each step is a cache miss, and interleaving lets the CPU overlap
-     * them.
-     *
-     * @param found receives the element for each key, or null
-     */
-    public void getAll(K[] wanted, int count, Object[] found) {
-        int[] hashes = new int[count];
-        for (int i = 0; i < count; i++) {
-            hashes[i] = keys.hash(wanted[i]);
-            found[i] = root;
-        }
-        boolean deeper = true;
-        for (int shift = 0; deeper && shift < LIST_SHIFT; shift += BITS) {
-            deeper = false;
-            for (int i = 0; i < count; i++) {
-                if (found[i] instanceof Node node) {
-                    found[i] = slot(node, bit(hashes[i], shift));
-                    deeper = true;
-                }
-            }
-        }
-        for (int i = 0; i < count; i++) {
-            found[i] = match(found[i], wanted[i]);
-        }
-    }
-
-    /** Returns the element with the key, given a slot that holds an element, a collision list or null. */
-    @SuppressWarnings("unchecked")
-    private E match(Object at, K key) {
-        if (at instanceof Node) {
-            return get(key);
-        }
-        return at != null && keys.matches((E) at, key) ? (E) at : null;
-    }
-
-    /**
      * Returns the first element with this hash that passes the test, or null. Supports a looser notion of key equality.
      */
     public E find(int hash, Predicate<E> test) {
@@ -278,11 +242,6 @@ public final class HashTrie<K, E> {
 
         public int size() {
             return size;
-        }
-
-        /** Visits every current element. */
-        public void forEach(Consumer<? super E> action) {
-            walk(root, action);
         }
 
         /** Adds the element, replacing any element with the same key. */

@@ -4,9 +4,9 @@ import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
-import io.braid.log.read.OrderedLog;
 import io.braid.log.read.SegmentSpan;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
@@ -34,7 +34,7 @@ final class LogScan {
     private final SelectionScan selection;
     private final ShardWatch watch;
     private final CommittedLog committed;
-    private final OrderedLog entries;
+    private final EntryView entries;
     private final long fromOffset;
     private long nextOffset;
 

@@ -31,7 +31,6 @@ public final class ClassicGroup implements Group {
     private static final int GROUP_BYTES = 1000;
 
     private final String groupId;
-    private final GroupConfig config;
     private final Map<String, ClassicMember> members = new LinkedHashMap<>();
     private final Map<String, String> memberIdByInstance = new HashMap<>();
     private final PendingMembers pending = new PendingMembers();
@@ -56,7 +55,6 @@ public final class ClassicGroup implements Group {
 
     ClassicGroup(String groupId, GroupConfig config) {
         this.groupId = groupId;
-        this.config = config;
         this.emptyBytes = GROUP_BYTES + 3 * Footprint.of(groupId);
         this.rebalance = new ClassicRebalance(this, config.initialRebalanceDelayMs());
     }
@@ -242,10 +240,6 @@ public final class ClassicGroup implements Group {
     }
 
     // ---- internals for requests and the rebalance
-
-    GroupConfig config() {
-        return config;
-    }
 
     ClassicRebalance rebalance() {
         return rebalance;

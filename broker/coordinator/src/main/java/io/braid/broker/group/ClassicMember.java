@@ -169,13 +169,7 @@ public final class ClassicMember {
         return sessionEndMs;
     }
 
-    /**
-     * Returns whether the member has joined but not yet been in a generation. Such a member can expire while it waits.
-     */
-    boolean isNew() {
-        return isNew;
-    }
-
+    /** Sets whether the member has joined but not yet been in a generation. Such a member can expire while it waits. */
     void isNew(boolean is) {
         isNew = is;
     }

@@ -28,21 +28,6 @@ public final class CopiedPartitions {
         this.replica = replica;
     }
 
-    /** Implements {@link MirrorShardAccess#positions}. Blocks if a partition is not cached. */
-    public void positions(
-            int leaderEpoch,
-            List<MirrorShardAccess.Partition> partitions,
-            long nowMs,
-            Consumer<MirrorShardAccess.Result<CopyPosition>> response) {
-        if (leads(leaderEpoch, nowMs, response)) {
-            respond(
-                    partitions.stream()
-                            .map(one -> position(replica.find(one.topicId(), one.partition())))
-                            .toList(),
-                    response);
-        }
-    }
-
     CopyPosition position(int row) {
         return replica.copies().position(row);
     }

@@ -274,11 +274,6 @@ final class OpenShards {
         return threads.get(thread).queueDepth();
     }
 
-    /** Returns the number of queued fsync requests. */
-    int flushQueueDepth() {
-        return flushThread.queueDepth();
-    }
-
     /** Waits until every message submitted so far has run. */
     void drain() throws InterruptedException {
         CountDownLatch all = new CountDownLatch(threads.size());

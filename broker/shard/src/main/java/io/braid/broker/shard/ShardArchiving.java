@@ -2,7 +2,6 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
-import io.braid.log.archive.ArchiveStatus;
 import io.braid.log.archive.Leader;
 import io.braid.log.remote.ObjectName;
 import java.io.IOException;
@@ -64,15 +63,6 @@ public final class ShardArchiving {
 
     void resume() {
         pausedMs = NOT_PAUSED;
-    }
-
-    public ArchiveStatus status() {
-        return log.archive().status();
-    }
-
-    /** See {@link LogArchive#uploadNow}. */
-    public void uploadNow() {
-        log.archive().uploadNow();
     }
 
     /** See {@link LogArchive#isCurrent}. */

@@ -2,9 +2,9 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.index.PartitionKey;
+import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.OrderedBatch;
-import io.braid.log.read.OrderedLog;
 import io.braid.log.table.EpochTable;
 import io.braid.protocol.records.BatchHeader;
 
@@ -17,7 +17,7 @@ import io.braid.protocol.records.BatchHeader;
  * @param marks the views' cached scan results; the only mutable component
  */
 public record SharedLogSnapshot(
-        int shardId, OrderedLog entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
+        int shardId, EntryView entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
     public LogOffsets offsets() {
         return entries.offsets();
     }

@@ -7,9 +7,9 @@ import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.read.EntryView;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
-import io.braid.log.read.OrderedLog;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,7 +52,7 @@ final class ViewTransactions {
 
     private final ShardAccess shards;
     private final int shardId;
-    private final OrderedLog entries;
+    private final EntryView entries;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
     ViewTransactions(ShardAccess shards, SharedLogSnapshot sharedLog) {

@@ -85,13 +85,8 @@ public final class TransactionCoordinator {
      *
      * @param user the principal that is charged for a new id
      * @param expected the producer's current id and epoch, if it is recovering from an error
+     * @param onForcedAbort receives the producer id of an open transaction that the request aborts, on the shard thread
      */
-    public CompletableFuture<Producer> init(
-            String transactionalId, String user, int timeoutMs, Optional<Producer> expected) {
-        return init(transactionalId, user, timeoutMs, expected, producerId -> {});
-    }
-
-    /** Also passes the producer id of an open transaction that the request aborts to a listener, on the shard thread. */
     public CompletableFuture<Producer> init(
             String transactionalId,
             String user,

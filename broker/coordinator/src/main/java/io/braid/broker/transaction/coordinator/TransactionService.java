@@ -155,11 +155,6 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         return coordinator;
     }
 
-    /** Returns the handler for transaction requests from other brokers. */
-    public PeerHandler peerHandler() {
-        return peerHandler;
-    }
-
     public void addTo(PeerHandlers peerHandlers) {
         peerHandlers.register(
                 peerHandler,

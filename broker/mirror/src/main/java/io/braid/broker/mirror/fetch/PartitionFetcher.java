@@ -494,11 +494,6 @@ public final class PartitionFetcher {
         return failures > CONFIRMATIONS && step != Step.STOPPED;
     }
 
-    /** Returns the latest time at which the source had no record beyond the committed copy, or 0 if it is unknown. */
-    public long syncedMs() {
-        return clock.committedMs();
-    }
-
     /** Returns the records that have been passed to appends since the last call. */
     long takeCopiedRecords() {
         long records = copiedRecords;

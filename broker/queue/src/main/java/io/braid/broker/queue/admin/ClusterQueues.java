@@ -92,20 +92,6 @@ public final class ClusterQueues {
                             + " failed: " + error().messageWithFallback())
                     .orElse("");
         }
-
-        /** Returns the error of any shard of a topic. */
-        public ApiError error(TopicImage topic) {
-            return topic.shardIds().stream()
-                    .map(failedShards::get)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(ApiError.NONE);
-        }
-
-        /** Returns the error of an existing partition's shard. */
-        public ApiError error(TopicImage topic, int partition) {
-            return failedShards.getOrDefault(topic.shardOf(partition), ApiError.NONE);
-        }
     }
 
     public ClusterQueues(int nodeId, MetadataSource metadata, PeerCalls peers, LedQueues led) {

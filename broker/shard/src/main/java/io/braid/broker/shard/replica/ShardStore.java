@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The shared log as the replica core sees it. The simulation implements it with a disk model.
+ * The shared log as the replica core sees it. Tests implement it in memory.
  *
  * <p>Entries are applied to the tables when they are appended, and reverted when they are truncated. The data that they
  * delete is removed permanently only below the LSN passed to {@link #onCommitted}. Until the first such call after
