@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.Uuid;
 
 /** The binary format of a metadata value, declared once for both directions. Immutable. */
-final class Codec<T> {
+public final class Codec<T> {
     static final Codec<Boolean> BOOL = new Codec<>(ByteWriter::writeBoolean, ByteReader::readBoolean);
     static final Codec<Byte> INT8 = new Codec<>((out, value) -> out.writeByte(value), ByteReader::readByte);
     static final Codec<Long> INT64 = new Codec<>(ByteWriter::writeLong, ByteReader::readLong);
@@ -62,11 +62,11 @@ final class Codec<T> {
         return new Codec<>((out, value) -> write(out, encode.apply(value)), reader.andThen(decode));
     }
 
-    void write(ByteWriter out, T value) {
+    public void write(ByteWriter out, T value) {
         writer.accept(out, value);
     }
 
-    T read(ByteReader in) {
+    public T read(ByteReader in) {
         return reader.apply(in);
     }
 }

@@ -28,8 +28,6 @@ import io.braid.image.SecretSettings;
 import io.braid.image.TopicMirror;
 import io.braid.image.TopicScope;
 import io.braid.image.TopicScopes;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 
 /** The binary formats of links and of their changes, as described in docs/internals/on-disk-format.md. */
 public final class MirrorCodecs {
@@ -37,8 +35,8 @@ public final class MirrorCodecs {
     private static final Codec<Promotion.Phase> PHASE = byId(Promotion.Phase::id, Promotion.Phase::of);
     private static final Codec<MirrorSource> SOURCE = record(
             MirrorSource.class, STRING, FieldCodecs.CONFIGS.as(SecretSettings::of, SecretSettings::reveal), STRING);
-    static final Codec<TopicScope> SCOPE = record(TopicScope.class, STRING, BOOL);
-    private static final Codec<Promotion> PROMOTION =
+    public static final Codec<TopicScope> SCOPE = record(TopicScope.class, STRING, BOOL);
+    public static final Codec<Promotion> PROMOTION =
             record(Promotion.class, VARLONG, SCOPE, BOOL, PHASE, VARINT, STRING.list());
     static final Codec<MirrorLink> LINK = record(
             MirrorLink.class,
@@ -76,20 +74,4 @@ public final class MirrorCodecs {
             .codec();
 
     private MirrorCodecs() {}
-
-    public static void writePromotion(ByteWriter out, Promotion promotion) {
-        PROMOTION.write(out, promotion);
-    }
-
-    public static Promotion readPromotion(ByteReader in) {
-        return PROMOTION.read(in);
-    }
-
-    public static void writeScope(ByteWriter out, TopicScope scope) {
-        SCOPE.write(out, scope);
-    }
-
-    public static TopicScope readScope(ByteReader in) {
-        return SCOPE.read(in);
-    }
 }

@@ -10,37 +10,19 @@ import static io.braid.controller.Codec.record;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
-import io.braid.protocol.message.ByteReader;
-import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
 /** The binary formats of restores, as described in docs/internals/on-disk-format.md. */
 public final class RestoreCodecs {
-    private static final Codec<RestoreSpec> SPEC = record(
+    public static final Codec<RestoreSpec> SPEC = record(
             RestoreSpec.class, MirrorCodecs.SCOPE, STRING, VARINT.list(), BOOL, oneOf(RestoreSpec.OnConflict.values()));
     private static final Codec<RestoreProgress> PROGRESS = record(
             RestoreProgress.class, VARINT, VARINT, VARINT, VARINT, VARLONG, VARLONG, VARLONG, VARLONG, STRING.list());
-    static final Codec<Restore> RESTORE =
+    public static final Codec<Restore> RESTORE =
             record(Restore.class, INT64, SPEC, STRING, VARINT, oneOf(Restore.Phase.values()), PROGRESS, STRING);
 
     private RestoreCodecs() {}
-
-    public static void writeSpec(ByteWriter out, RestoreSpec spec) {
-        SPEC.write(out, spec);
-    }
-
-    public static RestoreSpec readSpec(ByteReader in) {
-        return SPEC.read(in);
-    }
-
-    public static void write(ByteWriter out, Restore restore) {
-        RESTORE.write(out, restore);
-    }
-
-    public static Restore read(ByteReader in) {
-        return RESTORE.read(in);
-    }
 
     /** Encodes a constant as its index. */
     private static <T> Codec<T> oneOf(T[] constants) {

@@ -158,7 +158,7 @@ public final class AlterMirrorRequest extends VendorMessage {
                         ByteWriter::writeString));
         out.writeOptional(properties.prefixes(), (to, prefixes) -> to.writeList(prefixes, ByteWriter::writeString));
         out.writeOptional(properties.bytesPerSecond(), ByteWriter::writeVarlong);
-        MirrorCodecs.writeScope(out, scope);
+        MirrorCodecs.SCOPE.write(out, scope);
     }
 
     @Override
@@ -175,7 +175,7 @@ public final class AlterMirrorRequest extends VendorMessage {
                 in.readOptional(AlterMirrorRequest::readSettings),
                 in.readOptional(from -> from.readList(ByteReader::readString)),
                 in.readOptional(ByteReader::readVarlong));
-        scope = MirrorCodecs.readScope(in);
+        scope = MirrorCodecs.SCOPE.read(in);
     }
 
     /** Reads alternating keys and values. */
