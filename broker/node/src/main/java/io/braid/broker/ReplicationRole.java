@@ -58,7 +58,7 @@ final class ReplicationRole implements AutoCloseable {
     private final ExecutorService readers = readers();
     private final ReplicationHandler handler;
     private final LeaderLinks links;
-    private final HighWatermarks peers;
+    private final PeerHighWatermarks peers;
     private final StartGate gate = new StartGate();
     private final ProtocolServer server;
 
@@ -195,6 +195,7 @@ final class ReplicationRole implements AutoCloseable {
     @Override
     public void close() {
         links.close();
+        peers.close();
         server.close(CLOSE_TIMEOUT);
         handler.close();
         readers.shutdown();

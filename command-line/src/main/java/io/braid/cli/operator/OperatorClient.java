@@ -30,6 +30,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.network.ReconnectingLink;
 import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.DescribeBalancerResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
@@ -72,7 +73,7 @@ public final class OperatorClient implements AutoCloseable {
     private final List<HostPort> brokers;
     private int next; // the index of the next broker to connect to
     private ProtocolClient current;
-    private final Map<Integer, ProtocolClient> byBroker = new HashMap<>();
+    private final Map<Endpoint, ReconnectingLink> byBroker = new HashMap<>();
 
     private OperatorClient(EventLoopGroup group, Duration timeout, ClientSecurity security, List<HostPort> brokers) {
         this.security = security;
@@ -105,7 +106,7 @@ public final class OperatorClient implements AutoCloseable {
             HostPort broker = brokers.get(next);
             next = (next + 1) % brokers.size();
             try {
-                current = connect(broker.host(), broker.port());
+                current = await(connect(broker.host(), broker.port()), timeout.multipliedBy(2)); // connect, log in
                 return;
             } catch (IOException e) {
                 // The network layer appends the address, which the message already contains.
@@ -115,19 +116,23 @@ public final class OperatorClient implements AutoCloseable {
         throw problem;
     }
 
-    private ProtocolClient connect(String host, int port) throws IOException, InterruptedException {
+    private CompletableFuture<ProtocolClient> connect(String host, int port) {
         ConnectOptions options = new ConnectOptions("braid-cli", timeout, security.tls(), security.verifiesHostname());
-        ProtocolClient client =
-                await(ProtocolClient.connect(host, port, OperatorApis.WITH_LOGIN, group, options), timeout);
-        if (security.login().isPresent()) {
-            try {
-                await(LoginExchange.run(client, security.login().get(), host, timeout), timeout);
-            } catch (IOException e) {
-                client.close();
-                throw new IOException(host + ":" + port + ": " + e.getMessage(), e);
-            }
+        return ProtocolClient.connect(host, port, OperatorApis.WITH_LOGIN, group, options)
+                .thenCompose(client -> logIn(client, host, port));
+    }
+
+    private CompletableFuture<ProtocolClient> logIn(ProtocolClient client, String host, int port) {
+        if (security.login().isEmpty()) {
+            return CompletableFuture.completedFuture(client);
         }
-        return client;
+        return LoginExchange.run(client, security.login().get(), host, timeout)
+                .thenApply(done -> client)
+                .exceptionallyCompose(failure -> {
+                    client.close();
+                    return CompletableFuture.failedFuture(new IOException(
+                            host + ":" + port + ": " + Failure.oneLine(failure), Failure.root(failure)));
+                });
     }
 
     /**
@@ -228,19 +233,11 @@ public final class OperatorClient implements AutoCloseable {
         if (isGateway(cluster)) {
             return checked(request(request.apiKey(), request, type));
         }
-        try {
-            ProtocolClient client = byBroker.get(broker.id());
-            if (client == null || !client.isOpen()) {
-                Endpoint at = broker.endpoint(cluster.listener()).orElseThrow();
-                client = connect(at.host(), at.port());
-                byBroker.put(broker.id(), client);
-            }
-            return checked(request(client, request.apiKey(), request, type));
-        } catch (IOException e) {
-            // Drop the connection: the host may come back without closing it.
-            Optional.ofNullable(byBroker.remove(broker.id())).ifPresent(ProtocolClient::close);
-            throw e;
-        }
+        ReconnectingLink link = byBroker.computeIfAbsent(
+                broker.endpoint(cluster.listener()).orElseThrow(),
+                at -> new ReconnectingLink(() -> connect(at.host(), at.port()), ReconnectingLink.Retirement.WHEN_IDLE));
+        Duration limit = timeout.multipliedBy(link.hasConnection() ? 1 : 3); // connect, log in, request
+        return checked(type.cast(await(link.send(request.apiKey(), VERSION, request, timeout), limit)));
     }
 
     /** Returns the reasons why a broker cannot be stopped safely now. */
@@ -349,7 +346,7 @@ public final class OperatorClient implements AutoCloseable {
 
     @Override
     public void close() {
-        byBroker.values().forEach(ProtocolClient::close);
+        byBroker.values().forEach(ReconnectingLink::close);
         current.close();
         shutDown(group);
     }

@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * have processed them, and you must create a new client.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // channel failures are handled in exceptionCaught and channelInactive
-public final class ProtocolClient implements AutoCloseable {
+public final class ProtocolClient implements RequestChannel {
     private final ClientConnection connection;
 
     private ProtocolClient(ClientConnection connection) {
@@ -114,6 +114,7 @@ public final class ProtocolClient implements AutoCloseable {
      * it too, and causes an {@link UnreadableResponseException}.
      * After a TimeoutException, the connection stays open and a late response is dropped.
      */
+    @Override
     public CompletableFuture<ApiMessage> send(short apiKey, short version, ApiMessage request, Duration timeout) {
         return send(apiKey, version, request, timeout, ClientConnection.ResponseMode.COPIED);
     }
@@ -149,6 +150,7 @@ public final class ProtocolClient implements AutoCloseable {
         return connection.send(apiKey, version, request, timeout, ClientConnection.ResponseMode.LEASED);
     }
 
+    @Override
     public boolean isOpen() {
         return connection.isOpen();
     }

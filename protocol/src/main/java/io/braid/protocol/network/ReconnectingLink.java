@@ -23,7 +23,7 @@ public final class ReconnectingLink implements AutoCloseable {
         WHEN_REPLACED
     }
 
-    private final Supplier<CompletableFuture<ProtocolClient>> connect;
+    private final Supplier<CompletableFuture<? extends RequestChannel>> connect;
     private final Retirement retirement;
 
     // Guarded by this, like the fields of the connections.
@@ -32,11 +32,11 @@ public final class ReconnectingLink implements AutoCloseable {
     private boolean closed;
 
     private static final class Connection {
-        final CompletableFuture<ProtocolClient> client;
+        final CompletableFuture<? extends RequestChannel> client;
         long responses;
         int inFlight;
 
-        Connection(CompletableFuture<ProtocolClient> client) {
+        Connection(CompletableFuture<? extends RequestChannel> client) {
             this.client = client;
         }
 
@@ -46,12 +46,12 @@ public final class ReconnectingLink implements AutoCloseable {
         }
 
         void close() {
-            var unused = client.thenAccept(ProtocolClient::close);
+            var unused = client.thenAccept(RequestChannel::close);
         }
     }
 
     /** Creates a link without connecting. The supplier must not block. */
-    public ReconnectingLink(Supplier<CompletableFuture<ProtocolClient>> connect, Retirement retirement) {
+    public ReconnectingLink(Supplier<CompletableFuture<? extends RequestChannel>> connect, Retirement retirement) {
         this.connect = connect;
         this.retirement = retirement;
     }
@@ -64,7 +64,7 @@ public final class ReconnectingLink implements AutoCloseable {
             if (closed) {
                 return CompletableFuture.failedFuture(new IOException("the channel is closed"));
             }
-            if (current == null || !current.isUsable()) {
+            if (!hasConnection()) {
                 current = new Connection(connect.get());
             }
             connection = current;
@@ -97,11 +97,23 @@ public final class ReconnectingLink implements AutoCloseable {
         return retired;
     }
 
+    /** Returns whether the next request would use an existing connection or connection attempt. */
+    public synchronized boolean hasConnection() {
+        return current != null && current.isUsable();
+    }
+
     @Override
     public void close() {
-        List<Connection> open;
         synchronized (this) {
             closed = true;
+        }
+        disconnect();
+    }
+
+    /** Closes the connections and fails their requests. The next request connects again. */
+    public void disconnect() {
+        List<Connection> open;
+        synchronized (this) {
             open = Stream.concat(silent.stream(), Stream.ofNullable(current)).toList();
         }
         open.forEach(Connection::close);

@@ -2,6 +2,7 @@ package io.braid.broker.mirror.source;
 
 import io.braid.protocol.network.LeasedResponse;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.network.RequestChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * An authenticated connection to a broker of the source. It does not reconnect, and a timeout closes it. Thread-safe;
  * futures complete on the link's event loop.
  */
-public final class SourceConnection implements AutoCloseable {
+public final class SourceConnection implements RequestChannel {
 
     private final ProtocolClient client;
     private final Map<Short, Short> versions;
@@ -48,8 +49,14 @@ public final class SourceConnection implements AutoCloseable {
 
     /** Sends a request in the highest common version. The future fails after {@code request.timeout.ms}. */
     public CompletableFuture<ApiMessage> send(ApiMessage request) {
+        return send(request.apiKey(), Short.MAX_VALUE, request, timeout);
+    }
+
+    /** Sends a request in the highest common version up to {@code maxVersion}. */
+    @Override
+    public CompletableFuture<ApiMessage> send(short apiKey, short maxVersion, ApiMessage request, Duration limit) {
         try {
-            return closeOnTimeout(client.send(request.apiKey(), version(request.apiKey()), request, timeout));
+            return closeOnTimeout(client.send(apiKey, (short) Math.min(maxVersion, version(apiKey)), request, limit));
         } catch (UnsupportedVersionException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -73,6 +80,7 @@ public final class SourceConnection implements AutoCloseable {
         return vendorApis;
     }
 
+    @Override
     public boolean isOpen() {
         return client.isOpen();
     }

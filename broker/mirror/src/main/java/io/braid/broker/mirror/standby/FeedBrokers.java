@@ -6,13 +6,16 @@ import io.braid.broker.feed.FeedResponse;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ReconnectingLink;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +26,7 @@ import org.apache.kafka.common.errors.InconsistentClusterIdException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +45,7 @@ final class FeedBrokers implements AutoCloseable {
             FeedApis.addTo(SourceConnector.catalog().kafka(ApiKeys.METADATA)).build();
 
     private final SourceConnector connector;
-    private final Map<Integer, CompletableFuture<SourceConnection>> connections = new HashMap<>();
+    private final Map<Integer, ReconnectingLink> links = new HashMap<>();
     private NavigableMap<Integer, InetSocketAddress> nodes = new TreeMap<>();
     private CompletableFuture<Boolean> refresh = CompletableFuture.completedFuture(false);
     private String clusterId;
@@ -113,38 +117,36 @@ final class FeedBrokers implements AutoCloseable {
 
     /** Sends a request to its broker. The future completes on the event loop. */
     <R extends FeedResponse> CompletableFuture<R> send(FeedRequest request, Class<R> type) {
-        return connection(request.broker())
-                .thenCompose(connection -> connection.send(request))
-                .thenApply(type::cast)
-                .whenCompleteAsync((response, failure) -> {}, connector.loop());
+        return send(request).thenApply(type::cast).whenCompleteAsync((response, failure) -> {}, connector.loop());
     }
 
-    private CompletableFuture<SourceConnection> connection(int broker) {
-        CompletableFuture<SourceConnection> known = connections.get(broker);
-        if (known != null && isUsable(known)) {
-            return known;
+    private CompletableFuture<ApiMessage> send(FeedRequest request) {
+        int broker = request.broker();
+        ReconnectingLink link = links.get(broker);
+        if (link == null && links.size() >= MAX_BROKERS) {
+            links.values().removeIf(each -> !each.hasConnection());
         }
-        if (connections.size() >= MAX_BROKERS) {
-            connections.values().removeIf(each -> !isUsable(each));
-        }
-        if (closed || connections.size() >= MAX_BROKERS) {
+        if (closed || (link == null && links.size() >= MAX_BROKERS)) {
             return CompletableFuture.failedFuture(new IOException(
                     closed ? "the feed is closed" : "the source has more than " + MAX_BROKERS + " brokers"));
         }
-        InetSocketAddress address = nodes.size() == 1 ? nodes.firstEntry().getValue() : nodes.get(broker);
-        if (known != null || address == null) {
+        if (link == null) {
+            link = new ReconnectingLink(() -> connect(broker), ReconnectingLink.Retirement.WHEN_IDLE);
+            links.put(broker, link);
+        } else if (!link.hasConnection()) {
             var unused = refresh(); // for the next attempt, in case the address has changed
         }
-        CompletableFuture<SourceConnection> created = address == null
-                ? CompletableFuture.failedFuture(new IOException("the source does not advertise its broker " + broker))
-                : connect(address);
-        connections.put(broker, created);
-        return created;
+        Duration timeout = Duration.ofMillis(connector.settings().requestTimeoutMs());
+        return link.send(request.apiKey(), FeedApis.VERSION, request, timeout);
     }
 
-    private static boolean isUsable(CompletableFuture<SourceConnection> connection) {
-        return !connection.isDone()
-                || (!connection.isCompletedExceptionally() && connection.join().isOpen());
+    private CompletableFuture<SourceConnection> connect(int broker) {
+        InetSocketAddress address = nodes.size() == 1 ? nodes.firstEntry().getValue() : nodes.get(broker);
+        if (address != null) {
+            return connect(address);
+        }
+        var unused = refresh();
+        return CompletableFuture.failedFuture(new IOException("the source does not advertise its broker " + broker));
     }
 
     /** Connects, and checks the cluster id, because another cluster would report that nothing has changed. */
@@ -182,15 +184,12 @@ final class FeedBrokers implements AutoCloseable {
 
     /** Closes the connection to a broker, so that the next request looks its address up again. */
     void disconnect(int broker) {
-        CompletableFuture<SourceConnection> connection = connections.get(broker);
-        if (connection != null) {
-            var unused = connection.thenAccept(SourceConnection::close);
-        }
+        Optional.ofNullable(links.get(broker)).ifPresent(ReconnectingLink::disconnect);
     }
 
     @Override
     public void close() {
         closed = true;
-        connections.keySet().forEach(this::disconnect);
+        links.values().forEach(ReconnectingLink::close);
     }
 }
