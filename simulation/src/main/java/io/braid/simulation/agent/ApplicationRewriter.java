@@ -120,7 +120,7 @@ final class ApplicationRewriter extends MethodVisitor {
             call("seed", "()J");
             super.visitMethodInsn(opcode, target, method, "(J)V", false);
         } else {
-            if (constructor && target.equals("java/lang/ref/WeakReference") && type.equals(TAKES_OBJECT)) {
+            if (constructor && target.startsWith("java/lang/ref/") && type.equals(TAKES_OBJECT)) {
                 mv.visitInsn(Opcodes.DUP);
                 call("keep", TAKES_OBJECT);
             }

@@ -120,7 +120,7 @@ public final class Calls {
     /** Returns the seed for a generator that was created without one. */
     public static long seed() { return Hooks.nextSeed(0); }
 
-    /** Keeps the target of a weak reference as long as its process, because garbage collection is not repeatable. */
+    /** Keeps the target of a weak or soft reference as long as its process, because garbage collection is not repeatable. */
     public static void keep(Object referent) { if (SimThread.current() != null) { SimProcess.current().local("referents", ArrayList<Object>::new).add(referent); } }
 
     private static Monitors monitors() { return SimProcess.current().kernel.monitors; }
