@@ -14,10 +14,26 @@ import java.util.Map;
  * @param tally counts of notable events
  * @param actions the faults and operator changes that ran, by number
  */
-public record Outcome(long seed, Violation violation, long steps, long simulatedMs, long fingerprint, String replay, Map<String, Long> tally, Map<Integer, String> actions) implements Serializable {
+public record Outcome(
+        long seed,
+        Violation violation,
+        long steps,
+        long simulatedMs,
+        long fingerprint,
+        String replay,
+        Map<String, Long> tally,
+        Map<Integer, String> actions)
+        implements Serializable {
     /** Returns a one-line summary. For a violation, adds the replay command. */
     public String describe() {
-        String run = String.format(Locale.ROOT, "%d events, %.1f s simulated, fingerprint %016x", steps, simulatedMs / 1000.0, fingerprint);
-        return violation == null ? "seed " + seed + ": all invariants held; " + run : "seed " + seed + ": " + violation.getMessage() + "\n  " + run + "\n  replay: " + replay;
+        String run = String.format(
+                Locale.ROOT,
+                "%d events, %.1f s simulated, fingerprint %016x",
+                steps,
+                simulatedMs / 1000.0,
+                fingerprint);
+        return violation == null
+                ? "seed " + seed + ": all invariants held; " + run
+                : "seed " + seed + ": " + violation.getMessage() + "\n  " + run + "\n  replay: " + replay;
     }
 }

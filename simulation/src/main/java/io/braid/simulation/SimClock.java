@@ -40,5 +40,7 @@ public final class SimClock implements NodeClock {
     }
 
     /** Converts a duration on this clock to microseconds of simulated time. */
-    public long toTrueUs(long ns) { return (long) (ns / rate / 1000); }
+    public long toTrueUs(long ns) {
+        return (long) (ns / rate / 1000);
+    }
 }

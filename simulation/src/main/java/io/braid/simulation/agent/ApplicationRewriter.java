@@ -32,13 +32,17 @@ final class ApplicationRewriter extends MethodVisitor {
     private final boolean initializer;
     /** Whether the kernel must learn when the method starts and ends. */
     private final boolean bracketed;
+
     private final Label start = new Label();
     private final List<Label> catchBlocks = new ArrayList<>();
     private boolean atCatchBlock;
 
     ApplicationRewriter(MethodVisitor next, String owner, boolean thread, int access, String name, String descriptor) {
         super(Opcodes.ASM9, next);
-        this.owner = owner; this.access = access; this.name = name; this.descriptor = descriptor;
+        this.owner = owner;
+        this.access = access;
+        this.name = name;
+        this.descriptor = descriptor;
         threadBody = thread && name.equals("run");
         initializer = name.equals("<clinit>");
         bracketed = initializer || (access & Opcodes.ACC_SYNCHRONIZED) != 0;
@@ -50,8 +54,12 @@ final class ApplicationRewriter extends MethodVisitor {
             Calls.Replaces replaced = method.getAnnotation(Calls.Replaces.class);
             if (replaced != null) {
                 String type = Type.getMethodDescriptor(method);
-                all.computeIfAbsent(replaced.name().isEmpty() ? method.getName() : replaced.name(), unused -> new HashMap<>())
-                        .put(Type.getInternalName(replaced.value()) + type, new Handle(Opcodes.H_INVOKESTATIC, CALLS, method.getName(), type, false));
+                all.computeIfAbsent(
+                                replaced.name().isEmpty() ? method.getName() : replaced.name(),
+                                unused -> new HashMap<>())
+                        .put(
+                                Type.getInternalName(replaced.value()) + type,
+                                new Handle(Opcodes.H_INVOKESTATIC, CALLS, method.getName(), type, false));
             }
         }
         return all;
@@ -59,16 +67,24 @@ final class ApplicationRewriter extends MethodVisitor {
 
     private static Handle substitute(boolean isStatic, String target, String method, String type) {
         Map<String, Handle> named = SUBSTITUTES.get(method);
-        if (named == null) { return null; }
-        String declaring = target.startsWith("org/apache/kafka/") && target.endsWith("Thread") ? "java/lang/Thread" : target;
+        if (named == null) {
+            return null;
+        }
+        String declaring =
+                target.startsWith("org/apache/kafka/") && target.endsWith("Thread") ? "java/lang/Thread" : target;
         return named.get(declaring + (isStatic ? type : "(L" + declaring + ";" + type.substring(1)));
     }
 
-    @Override public void visitCode() {
+    @Override
+    public void visitCode() {
         super.visitCode();
-        if (threadBody) { mv.visitMethodInsn(Opcodes.INVOKESTATIC, JdkRewriter.HOOKS, "run", "()V", false); }
+        if (threadBody) {
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, JdkRewriter.HOOKS, "run", "()V", false);
+        }
         int probe = Probes.idOf(owner, name, descriptor);
-        if (probe >= 0) { divertTo(probe); }
+        if (probe >= 0) {
+            divertTo(probe);
+        }
         if (bracketed) {
             bracket("beginInitializer", "enter");
             mv.visitLabel(start);
@@ -82,41 +98,66 @@ final class ApplicationRewriter extends MethodVisitor {
         code.visitMethodInsn(Opcodes.INVOKESTATIC, PROBES, "intercepts", "(I)Z", false);
         code.visitJumpInsn(Opcodes.IFEQ, original);
         code.push(probe);
-        if (isStatic()) { code.visitInsn(Opcodes.ACONST_NULL); } else { code.loadThis(); }
+        if (isStatic()) {
+            code.visitInsn(Opcodes.ACONST_NULL);
+        } else {
+            code.loadThis();
+        }
         code.loadArgArray();
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, PROBES, "intercept", "(ILjava/lang/Object;[Ljava/lang/Object;)Ljava/lang/Object;", false);
+        code.visitMethodInsn(
+                Opcodes.INVOKESTATIC,
+                PROBES,
+                "intercept",
+                "(ILjava/lang/Object;[Ljava/lang/Object;)Ljava/lang/Object;",
+                false);
         code.unbox(code.getReturnType());
         code.returnValue();
         JdkRewriter.continueAt(mv, original);
     }
 
-    @Override public void visitTryCatchBlock(Label from, Label to, Label handler, String type) {
-        if (type != null) { catchBlocks.add(handler); }
+    @Override
+    public void visitTryCatchBlock(Label from, Label to, Label handler, String type) {
+        if (type != null) {
+            catchBlocks.add(handler);
+        }
         super.visitTryCatchBlock(from, to, handler, type);
     }
 
-    @Override public void visitLabel(Label label) { atCatchBlock = catchBlocks.contains(label); super.visitLabel(label); }
-
-    @Override public void visitFrame(int type, int localCount, Object[] locals, int stackCount, Object[] stack) {
-        super.visitFrame(type, localCount, locals, stackCount, stack);
-        if (atCatchBlock) { call("caught", "()V"); }
+    @Override
+    public void visitLabel(Label label) {
+        atCatchBlock = catchBlocks.contains(label);
+        super.visitLabel(label);
     }
 
-    @Override public void visitInsn(int opcode) {
+    @Override
+    public void visitFrame(int type, int localCount, Object[] locals, int stackCount, Object[] stack) {
+        super.visitFrame(type, localCount, locals, stackCount, stack);
+        if (atCatchBlock) {
+            call("caught", "()V");
+        }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
         if (opcode == Opcodes.MONITORENTER || opcode == Opcodes.MONITOREXIT) {
             call(opcode == Opcodes.MONITORENTER ? "enter" : "exit", TAKES_OBJECT);
             return;
         }
-        if (bracketed && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) { bracket("endInitializer", "exit"); }
+        if (bracketed && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
+            bracket("endInitializer", "exit");
+        }
         super.visitInsn(opcode);
     }
 
-    @Override public void visitMethodInsn(int opcode, String target, String method, String type, boolean isInterface) {
+    @Override
+    public void visitMethodInsn(int opcode, String target, String method, String type, boolean isInterface) {
         Handle substitute = substitute(opcode == Opcodes.INVOKESTATIC, target, method, type);
         boolean constructor = method.equals("<init>");
         if (substitute != null) {
             call(substitute.getName(), substitute.getDesc());
-        } else if (constructor && type.equals("()V") && (target.equals("java/util/Random") || target.equals("java/util/SplittableRandom"))) {
+        } else if (constructor
+                && type.equals("()V")
+                && (target.equals("java/util/Random") || target.equals("java/util/SplittableRandom"))) {
             call("seed", "()J");
             super.visitMethodInsn(opcode, target, method, "(J)V", false);
         } else {
@@ -128,34 +169,53 @@ final class ApplicationRewriter extends MethodVisitor {
         }
     }
 
-    @Override public void visitInvokeDynamicInsn(String method, String type, Handle bootstrap, Object... arguments) {
+    @Override
+    public void visitInvokeDynamicInsn(String method, String type, Handle bootstrap, Object... arguments) {
         if (arguments.length > 1 && arguments[1] instanceof Handle reference) {
-            Handle substitute = substitute(reference.getTag() == Opcodes.H_INVOKESTATIC, reference.getOwner(), reference.getName(), reference.getDesc());
+            Handle substitute = substitute(
+                    reference.getTag() == Opcodes.H_INVOKESTATIC,
+                    reference.getOwner(),
+                    reference.getName(),
+                    reference.getDesc());
             arguments[1] = substitute == null ? reference : substitute;
         }
         super.visitInvokeDynamicInsn(method, type, bootstrap, arguments);
     }
 
-    @Override public void visitFieldInsn(int opcode, String target, String field, String type) {
+    @Override
+    public void visitFieldInsn(int opcode, String target, String field, String type) {
         boolean read = opcode == Opcodes.GETSTATIC;
-        if (initializer || !(read || opcode == Opcodes.PUTSTATIC) || !ProcessStatics.includes(target + "." + field, type)) {
+        if (initializer
+                || !(read || opcode == Opcodes.PUTSTATIC)
+                || !ProcessStatics.includes(target + "." + field, type)) {
             super.visitFieldInsn(opcode, target, field, type);
             return;
         }
         GeneratorAdapter code = generator();
-        if (read) { code.visitFieldInsn(opcode, target, field, type); }
+        if (read) {
+            code.visitFieldInsn(opcode, target, field, type);
+        }
         code.valueOf(Type.getType(type));
         code.push(target + "." + field);
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, STATICS, read ? "get" : "put", "(Ljava/lang/Object;Ljava/lang/String;)" + (read ? "Ljava/lang/Object;" : "V"), false);
-        if (read) { code.unbox(Type.getType(type)); }
+        code.visitMethodInsn(
+                Opcodes.INVOKESTATIC,
+                STATICS,
+                read ? "get" : "put",
+                "(Ljava/lang/Object;Ljava/lang/String;)" + (read ? "Ljava/lang/Object;" : "V"),
+                false);
+        if (read) {
+            code.unbox(Type.getType(type));
+        }
     }
 
-    @Override public void visitMaxs(int stack, int locals) {
+    @Override
+    public void visitMaxs(int stack, int locals) {
         if (bracketed) {
             Label handler = new Label();
             mv.visitTryCatchBlock(start, handler, handler, null);
             mv.visitLabel(handler);
-            mv.visitFrame(Opcodes.F_FULL, isStatic() ? 0 : 1, new Object[] {owner}, 1, new Object[] {"java/lang/Throwable"});
+            mv.visitFrame(
+                    Opcodes.F_FULL, isStatic() ? 0 : 1, new Object[] {owner}, 1, new Object[] {"java/lang/Throwable"});
             bracket("endInitializer", "exit");
             mv.visitInsn(Opcodes.ATHROW);
         }
@@ -163,13 +223,23 @@ final class ApplicationRewriter extends MethodVisitor {
     }
 
     private void bracket(String ofInitializer, String ofMonitor) {
-        if (isStatic()) { mv.visitLdcInsn(initializer ? owner : Type.getObjectType(owner)); } else { mv.visitVarInsn(Opcodes.ALOAD, 0); }
+        if (isStatic()) {
+            mv.visitLdcInsn(initializer ? owner : Type.getObjectType(owner));
+        } else {
+            mv.visitVarInsn(Opcodes.ALOAD, 0);
+        }
         call(initializer ? ofInitializer : ofMonitor, TAKES_OBJECT);
     }
 
-    private boolean isStatic() { return (access & Opcodes.ACC_STATIC) != 0; }
+    private boolean isStatic() {
+        return (access & Opcodes.ACC_STATIC) != 0;
+    }
 
-    private GeneratorAdapter generator() { return new GeneratorAdapter(mv, access, name, descriptor); }
+    private GeneratorAdapter generator() {
+        return new GeneratorAdapter(mv, access, name, descriptor);
+    }
 
-    private void call(String method, String type) { mv.visitMethodInsn(Opcodes.INVOKESTATIC, CALLS, method, type, false); }
+    private void call(String method, String type) {
+        mv.visitMethodInsn(Opcodes.INVOKESTATIC, CALLS, method, type, false);
+    }
 }

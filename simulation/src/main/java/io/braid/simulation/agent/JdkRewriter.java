@@ -14,9 +14,14 @@ final class JdkRewriter extends MethodVisitor {
     private final String method;
     private final String descriptor;
 
-    JdkRewriter(MethodVisitor next, String method, String descriptor) { super(Opcodes.ASM9, next); this.method = method; this.descriptor = descriptor; }
+    JdkRewriter(MethodVisitor next, String method, String descriptor) {
+        super(Opcodes.ASM9, next);
+        this.method = method;
+        this.descriptor = descriptor;
+    }
 
-    @Override public void visitCode() {
+    @Override
+    public void visitCode() {
         super.visitCode();
         switch (method) {
             case LOCKS + "park" -> returnIfHandled("()Z");
@@ -37,22 +42,31 @@ final class JdkRewriter extends MethodVisitor {
         }
     }
 
-    @Override public void visitInsn(int opcode) {
+    @Override
+    public void visitInsn(int opcode) {
         if (opcode == Opcodes.LRETURN && method.equals("java/util/concurrent/ThreadLocalRandom.nextSeed")) {
             callHook("(J)J");
-        } else if (opcode == Opcodes.ARETURN && method.equals("java/util/concurrent/CompletableFuture.defaultExecutor")) {
+        } else if (opcode == Opcodes.ARETURN
+                && method.equals("java/util/concurrent/CompletableFuture.defaultExecutor")) {
             callHook("(Ljava/util/concurrent/Executor;)Ljava/util/concurrent/Executor;");
         }
         super.visitInsn(opcode);
     }
 
-    @Override public void visitMethodInsn(int opcode, String owner, String name, String type, boolean isInterface) {
-        boolean clock = owner.equals("java/lang/System") && (name.equals("nanoTime") || name.equals("currentTimeMillis"));
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String type, boolean isInterface) {
+        if (name.equals("hashCode") && method.equals("java/lang/invoke/MethodType.hashCode")) {
+            mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, "hashOf", "(Ljava/lang/Class;)I", false);
+            return;
+        }
+        boolean clock =
+                owner.equals("java/lang/System") && (name.equals("nanoTime") || name.equals("currentTimeMillis"));
         super.visitMethodInsn(opcode, clock ? HOOKS : owner, name, type, isInterface);
     }
 
     /** Fixes the iteration order of {@code Set.of} and {@code Map.of}, which each JVM draws at random. */
-    @Override public void visitFieldInsn(int opcode, String owner, String name, String type) {
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String type) {
         if (owner.equals("java/util/ImmutableCollections") && (name.equals("SALT32L") || name.equals("REVERSE"))) {
             mv.visitInsn(type.equals("J") ? Opcodes.LCONST_0 : Opcodes.ICONST_0);
         } else {
@@ -60,7 +74,10 @@ final class JdkRewriter extends MethodVisitor {
         }
     }
 
-    @Override public void visitMaxs(int stack, int locals) { super.visitMaxs(stack + 2, locals); }
+    @Override
+    public void visitMaxs(int stack, int locals) {
+        super.visitMaxs(stack + 2, locals);
+    }
 
     private void returnIfHandled(String type) {
         Label original = new Label();
@@ -77,5 +94,7 @@ final class JdkRewriter extends MethodVisitor {
         code.visitInsn(Opcodes.NOP); // The first instruction may have its own frame.
     }
 
-    private void callHook(String type) { mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, method.substring(method.indexOf('.') + 1), type, false); }
+    private void callHook(String type) {
+        mv.visitMethodInsn(Opcodes.INVOKESTATIC, HOOKS, method.substring(method.indexOf('.') + 1), type, false);
+    }
 }

@@ -24,7 +24,9 @@ public final class Probes {
 
     /** Runs in place of a method, and returns its result, or null for a void method. */
     @FunctionalInterface
-    public interface Probe { Object run(Call call) throws Throwable; }
+    public interface Probe {
+        Object run(Call call) throws Throwable;
+    }
 
     /** One call of a wrapped method. */
     public static final class Call {
@@ -33,20 +35,36 @@ public final class Probes {
         private final Object[] arguments;
         private int next;
 
-        private Call(Site site, Object self, Object[] arguments) { this.site = site; this.self = self; this.arguments = arguments; }
+        private Call(Site site, Object self, Object[] arguments) {
+            this.site = site;
+            this.self = self;
+            this.arguments = arguments;
+        }
 
         /** Returns the receiver, or null for a static method. */
-        public Object self() { return self; }
+        public Object self() {
+            return self;
+        }
 
         /** Returns the arguments, which a probe may change before it proceeds. */
-        public Object[] arguments() { return arguments; }
+        public Object[] arguments() {
+            return arguments;
+        }
 
         /** Returns the first argument of a type. */
-        public <T> T argument(Class<T> type) { return Arrays.stream(arguments).filter(type::isInstance).map(type::cast).findFirst().orElseThrow(); }
+        public <T> T argument(Class<T> type) {
+            return Arrays.stream(arguments)
+                    .filter(type::isInstance)
+                    .map(type::cast)
+                    .findFirst()
+                    .orElseThrow();
+        }
 
         /** Runs the remaining probes and the method. */
         public Object proceed() throws Throwable {
-            if (next < site.probes.size()) { return site.probes.get(next++).run(this); }
+            if (next < site.probes.size()) {
+                return site.probes.get(next++).run(this);
+            }
             proceeding = true;
             try {
                 return site.method.invoke(self, arguments);
@@ -71,8 +89,11 @@ public final class Probes {
             Class<?> type = Class.forName(target.substring(0, dot), false, Probes.class.getClassLoader());
             String owner = Type.getInternalName(type);
             List<Method> methods = Arrays.stream(type.getDeclaredMethods())
-                    .filter(method -> !method.isBridge() && method.getName().equals(target.substring(dot + 1))).toList();
-            if (methods.isEmpty()) { throw new NoSuchMethodException(target); }
+                    .filter(method -> !method.isBridge() && method.getName().equals(target.substring(dot + 1)))
+                    .toList();
+            if (methods.isEmpty()) {
+                throw new NoSuchMethodException(target);
+            }
             int known = SITES.size();
             for (Method method : methods) {
                 int id = idOf(owner, method.getName(), Type.getMethodDescriptor(method));
@@ -83,7 +104,9 @@ public final class Probes {
                 }
                 SITES.get(id).probes.add(probe);
             }
-            if (SITES.size() > known) { Agent.rewriteAgain(type); }
+            if (SITES.size() > known) {
+                Agent.rewriteAgain(type);
+            }
         } catch (ReflectiveOperationException | UnmodifiableClassException e) {
             throw new LinkageError("cannot probe " + target, e);
         }
@@ -93,19 +116,25 @@ public final class Probes {
     public static void after(String target, Consumer<Call> observer) {
         around(target, call -> {
             Object result = call.proceed();
-            if (SimProcess.isCallerAlive()) { observer.accept(call); }
+            if (SimProcess.isCallerAlive()) {
+                observer.accept(call);
+            }
             return result;
         });
     }
 
     /** Makes a method return a constant without running. */
-    public static void skip(String target, Object result) { around(target, call -> result); }
+    public static void skip(String target, Object result) {
+        around(target, call -> result);
+    }
 
     /** Reads private state along a path of field names, such as {@code broker.shards}. Returns null if any field is null. */
     public static <T> T read(Object from, String path, Class<T> type) {
         Object value = from;
         for (String name : path.split("\\.", -1)) {
-            if (value == null) { break; }
+            if (value == null) {
+                break;
+            }
             try {
                 Field field = value.getClass().getDeclaredField(name);
                 field.setAccessible(true);
@@ -118,12 +147,18 @@ public final class Probes {
     }
 
     /** Removes the probes of the previous run. */
-    public static void clear() { SITES.forEach(site -> site.probes.clear()); }
+    public static void clear() {
+        SITES.forEach(site -> site.probes.clear());
+    }
 
     static int idOf(String owner, String name, String descriptor) {
         for (int id = 0; id < SITES.size(); id++) {
             Site site = SITES.get(id);
-            if (site.method.getName().equals(name) && site.owner.equals(owner) && Type.getMethodDescriptor(site.method).equals(descriptor)) { return id; }
+            if (site.method.getName().equals(name)
+                    && site.owner.equals(owner)
+                    && Type.getMethodDescriptor(site.method).equals(descriptor)) {
+                return id;
+            }
         }
         return -1;
     }
@@ -136,5 +171,7 @@ public final class Probes {
     }
 
     /** Called in place of a wrapped method. */
-    public static Object intercept(int id, Object self, Object[] arguments) throws Throwable { return new Call(SITES.get(id), self, arguments).proceed(); }
+    public static Object intercept(int id, Object self, Object[] arguments) throws Throwable {
+        return new Call(SITES.get(id), self, arguments).proceed();
+    }
 }

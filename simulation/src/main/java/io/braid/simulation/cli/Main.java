@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         subcommands = ScaleCommand.class)
 public final class Main implements Callable<Integer> {
     private static final int SHOWN = 10;
-private static final int PROGRESS_RUNS = 25;
+    private static final int PROGRESS_RUNS = 25;
 
     @Option(
             names = "--seed",
@@ -51,8 +51,8 @@ private static final int PROGRESS_RUNS = 25;
     @Option(
             names = "--steps",
             paramLabel = "M",
-            description = "Length of the fault injection, in steps of " + Plan.STEP_MS + " ms (default: " + Plan.DEFAULT_STEPS + ", or "
-                    + LogSimulation.DEFAULT_STEPS + " operations with --log).")
+            description = "Length of the fault injection, in steps of " + Plan.STEP_MS + " ms (default: "
+                    + Plan.DEFAULT_STEPS + ", or " + LogSimulation.DEFAULT_STEPS + " operations with --log).")
     private Integer steps;
 
     @Option(names = "--log", description = "Simulates the shared log on faulty disks instead of a cluster.")
@@ -70,16 +70,26 @@ private static final int PROGRESS_RUNS = 25;
             paramLabel = "NAME",
             split = ",",
             defaultValue = "all",
-            description = "Runs only these features, 'none', or 'some' that the seed selects; 'list' prints their names (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Runs only these features, 'none', or 'some' that the seed selects; 'list' prints their names (default: ${DEFAULT-VALUE}).")
     private List<String> featureNames;
 
     @Option(names = "--trace", description = "Prints a trace of events. Applies only to a single seed.")
     private boolean trace;
 
-    @Option(names = "--only", paramLabel = "MS", split = ",", description = "Runs only the faults and changes that are due at these times.")
+    @Option(
+            names = "--only",
+            paramLabel = "MS",
+            split = ",",
+            description = "Runs only the faults and changes that are due at these times.")
     private List<Integer> only;
 
-    @Option(names = "--shrink", paramLabel = "RUNS", defaultValue = "60", description = "Number of runs for shortening the first failure, unless tracing (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--shrink",
+            paramLabel = "RUNS",
+            defaultValue = "60",
+            description =
+                    "Number of runs for shortening the first failure, unless tracing (default: ${DEFAULT-VALUE}).")
     private int shrinkRuns;
 
     @Option(names = "--minutes", paramLabel = "M", description = "Starts no further seed after this time.")
@@ -115,51 +125,70 @@ private static final int PROGRESS_RUNS = 25;
         }
         plan(seed); // Rejects unknown names.
         if (log && (!bug.equals("none") || only != null || !featureNames.equals(List.of("all")))) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--bug, --features and --only apply only to clusters; remove them or --log");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--bug, --features and --only apply only to clusters; remove them or --log");
         }
         return seeds == null ? one() : many();
     }
 
     private Plan plan(long runSeed) {
         try {
-            return Plan.of(runSeed, String.join(",", featureNames), bug).withSteps(steps == null ? Plan.DEFAULT_STEPS : steps).withOnly(only);
+            return Plan.of(runSeed, String.join(",", featureNames), bug)
+                    .withSteps(steps == null ? Plan.DEFAULT_STEPS : steps)
+                    .withOnly(only);
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
     private Outcome run(Simulator simulator, long runSeed, Consumer<String> lines) {
-        return log ? new LogSimulation(runSeed, steps == null ? LogSimulation.DEFAULT_STEPS : steps, lines).run() : simulator.run(plan(runSeed), lines);
+        return log
+                ? new LogSimulation(runSeed, steps == null ? LogSimulation.DEFAULT_STEPS : steps, lines).run()
+                : simulator.run(plan(runSeed), lines);
     }
 
     private int one() {
         try (Simulator simulator = new Simulator()) {
             Outcome outcome = run(simulator, seed, trace ? this::print : null);
             print(outcome.describe());
-            if (outcome.violation() == null) { return 0; }
-            if (trace) { outcome.violation().printStackTrace(spec.commandLine().getOut()); } else { shrink(simulator, outcome); }
+            if (outcome.violation() == null) {
+                return 0;
+            }
+            if (trace) {
+                outcome.violation().printStackTrace(spec.commandLine().getOut());
+            } else {
+                shrink(simulator, outcome);
+            }
             return 1;
         }
     }
 
     private int many() {
         if (!seeds.matches("\\d{1,18}(-\\d{1,18})?")) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO");
         }
         String[] ends = seeds.split("-", 2);
         AtomicLong next = new AtomicLong(Long.parseLong(ends[0]));
         long last = Long.parseLong(ends[ends.length - 1]);
         long started = System.nanoTime();
         long limitNs = minutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toNanos(minutes);
-        IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel().forEach(processor -> {
-            try (Simulator simulator = new Simulator()) {
-                for (long each; System.nanoTime() - started < limitNs && (each = next.getAndIncrement()) <= last; ) {
-                    Outcome outcome = run(simulator, each, null);
-                    if (report(outcome)) { shrink(simulator, outcome); }
-                }
-            }
-        });
-        print(String.format("%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s", runs, failures, events, simulatedMs / 3_600_000.0, (System.nanoTime() - started) / 1e9));
+        IntStream.range(0, Runtime.getRuntime().availableProcessors())
+                .parallel()
+                .forEach(processor -> {
+                    try (Simulator simulator = new Simulator()) {
+                        for (long each;
+                                System.nanoTime() - started < limitNs && (each = next.getAndIncrement()) <= last; ) {
+                            Outcome outcome = run(simulator, each, null);
+                            if (report(outcome)) {
+                                shrink(simulator, outcome);
+                            }
+                        }
+                    }
+                });
+        print(String.format(
+                "%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s",
+                runs, failures, events, simulatedMs / 3_600_000.0, (System.nanoTime() - started) / 1e9));
         tally.forEach((description, times) -> print(String.format("  %-32s %d", description, times)));
         return failures == 0 ? 0 : 1;
     }
@@ -169,9 +198,15 @@ private static final int PROGRESS_RUNS = 25;
         events += outcome.steps();
         simulatedMs += outcome.simulatedMs();
         outcome.tally().forEach((description, times) -> tally.merge(description, times, Long::sum));
-        if (++runs % PROGRESS_RUNS == 0) { spec.commandLine().getErr().println(runs + " seeds so far"); }
-        if (outcome.violation() == null) { return false; }
-        if (tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum) <= SHOWN) { print(outcome.describe()); }
+        if (++runs % PROGRESS_RUNS == 0) {
+            spec.commandLine().getErr().println(runs + " seeds so far");
+        }
+        if (outcome.violation() == null) {
+            return false;
+        }
+        if (tally.merge("VIOLATED: " + outcome.violation().invariant(), 1L, Long::sum) <= SHOWN) {
+            print(outcome.describe());
+        }
         return ++failures == 1;
     }
 
@@ -184,5 +219,7 @@ private static final int PROGRESS_RUNS = 25;
         }
     }
 
-    private void print(String line) { spec.commandLine().getOut().println(line); }
+    private void print(String line) {
+        spec.commandLine().getOut().println(line);
+    }
 }

@@ -11,5 +11,7 @@ import io.braid.simulation.SeededRandom;
 public record Action(String name, int weight, Body body) {
     /** Takes all its choices from {@code random}. */
     @FunctionalInterface
-    public interface Body { void run(SeededRandom random) throws Exception; }
+    public interface Body {
+        void run(SeededRandom random) throws Exception;
+    }
 }

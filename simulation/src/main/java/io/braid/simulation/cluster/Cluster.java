@@ -29,7 +29,9 @@ public final class Cluster {
     /** The settings of every node. In a value, {@code {ip}} stands for the node's address. */
     public final Map<String, String> settings = new TreeMap<>();
     /** Opens a node's connection to the object store, if the settings name one. */
-    public Function<Machine, ObjectStore> stores = machine -> { throw new IllegalStateException("the cluster has no object store"); };
+    public Function<Machine, ObjectStore> stores = machine -> {
+        throw new IllegalStateException("the cluster has no object store");
+    };
 
     private Admin admin;
     private ClusterImage image;
@@ -40,10 +42,14 @@ public final class Cluster {
         this.name = name;
         ledger = new Ledger(world.kernel::fail, world.timeline);
         SeededRandom random = world.random(name);
-        quorum = new ModelGroup(random.split(), () -> world.timeline.nowUs() * 1000, (from, to) -> machine(from).reaches(machine(to)));
-        for (int id = 1; id <= size; id++) { machines.add(new Machine(this, id, random.split())); }
+        quorum = new ModelGroup(random.split(), () -> world.timeline.nowUs() * 1000, (from, to) -> machine(from)
+                .reaches(machine(to)));
+        for (int id = 1; id <= size; id++) {
+            machines.add(new Machine(this, id, random.split()));
+        }
         // Small sizes and intervals make a short run roll, merge, checkpoint and evict.
-        set("""
+        set(
+                """
             log.dirs=/data listeners=PLAINTEXT://{ip}:9092 controller.listener={ip}:9093 raft.listener={ip}:9094
             inter.broker.listener={ip}:9095 admin.listener={ip}:9644 log.segment.bytes=1048576 log.roll.ms=10000
             log.min.free.bytes=262144 log.flush.interval.ms=1000 log.retention.check.interval.ms=2000
@@ -53,7 +59,11 @@ public final class Cluster {
             transaction.state.log.num.partitions=2 replica.fetch.max.bytes=65536""");
         set("state.cache.bytes=" + random.pick(List.of(16 << 10, 1 << 20)));
         set("shard.threads=" + random.between(1, 2) + " num.network.threads=" + random.between(1, 2));
-        set("controller.quorum.voters=" + machines.stream().limit(VOTERS).map(voter -> voter.id + "@" + voter.host.ip() + ":9093:9094").collect(Collectors.joining(",")));
+        set("controller.quorum.voters="
+                + machines.stream()
+                        .limit(VOTERS)
+                        .map(voter -> voter.id + "@" + voter.host.ip() + ":9093:9094")
+                        .collect(Collectors.joining(",")));
     }
 
     /** Adds settings, given as {@code key=value} and separated by white space. */
@@ -71,37 +81,56 @@ public final class Cluster {
     }
 
     public void awaitServing() throws Exception {
-        world.awaitNone(() -> machines.stream().filter(machine -> !machine.isServing()).map(machine -> machine + " to serve").toList());
+        world.awaitNone(() -> machines.stream()
+                .filter(machine -> !machine.isServing())
+                .map(machine -> machine + " to serve")
+                .toList());
     }
 
-    public Machine machine(int id) { return machines.get(id - 1); }
+    public Machine machine(int id) {
+        return machines.get(id - 1);
+    }
 
     /** Returns the machine of the calling thread, for use in probes. It is empty for other clusters and clients. */
-    public Optional<Machine> caller() { return machines.stream().filter(machine -> machine.process() == SimProcess.current()).findFirst(); }
+    public Optional<Machine> caller() {
+        return machines.stream()
+                .filter(machine -> machine.process() == SimProcess.current())
+                .findFirst();
+    }
 
-    public String bootstrap() { return machines.stream().map(machine -> machine.host.ip() + ":9092").collect(Collectors.joining(",")); }
+    public String bootstrap() {
+        return machines.stream().map(machine -> machine.host.ip() + ":9092").collect(Collectors.joining(","));
+    }
 
     /** Returns the settings of a kafka-clients client: its defaults, and the given keys and values. */
     public Map<String, Object> clientSettings(Object... keysAndValues) {
         Map<String, Object> all = new TreeMap<>(Map.of("bootstrap.servers", bootstrap(), "metric.reporters", ""));
-        for (int i = 0; i < keysAndValues.length; i += 2) { all.put((String) keysAndValues[i], keysAndValues[i + 1]); }
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            all.put((String) keysAndValues[i], keysAndValues[i + 1]);
+        }
         return all;
     }
 
     /** Returns the operator's client, for the methods and actions of workloads. */
-    public Admin admin() { return admin; }
+    public Admin admin() {
+        return admin;
+    }
 
     /** Returns the newest metadata that any broker has applied. */
     public ClusterImage image() {
         for (Machine machine : machines) {
-            if (machine.isServing() && (image == null || machine.image().version() > image.version())) { image = machine.image(); }
+            if (machine.isServing() && (image == null || machine.image().version() > image.version())) {
+                image = machine.image();
+            }
         }
         return image;
     }
 
     /** Creates a topic that the writers and readers of all features use. */
     public TopicHistory createSharedTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs))).all().get();
+        admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs)))
+                .all()
+                .get();
         return ledger.share(ledger.add(topic, partitions));
     }
 }

@@ -45,17 +45,28 @@ public final class Machine {
 
     /** Starts the node unless it is running, and does not wait for it. */
     public void start() {
-        if (isAlive()) { return; }
+        if (isAlive()) {
+            return;
+        }
         process = world.kernel.newProcess(toString(), clock);
         host.attach(process);
         FileSystem files = disk.mount().getFileSystem();
-        process.onKill(() -> { disk.kill(); node = null; });
+        process.onKill(() -> {
+            disk.kill();
+            node = null;
+        });
         process.start("main", () -> serve(files));
     }
 
     private void serve(FileSystem files) throws Exception {
-        NodePlatform platform = new NodePlatform(process.runtime(), files, new SimDriver(), "boot-" + boots, settings -> cluster.stores.apply(this),
-                logs -> logs.withSegmentBytes(128 << 10, 256 << 10).withCheckpointMinBytes(16 << 10), cluster.quorum);
+        NodePlatform platform = new NodePlatform(
+                process.runtime(),
+                files,
+                new SimDriver(),
+                "boot-" + boots,
+                settings -> cluster.stores.apply(this),
+                logs -> logs.withSegmentBytes(128 << 10, 256 << 10).withCheckpointMinBytes(16 << 10),
+                cluster.quorum);
         Optional<String> failure;
         try {
             node = BraidNode.start(config(), platform);
@@ -74,40 +85,74 @@ public final class Machine {
     }
 
     public NodeConfig config() throws ConfigException {
-        Map<String, String> settings = new TreeMap<>(Map.of("node.id", Integer.toString(id), "process.roles", id <= Cluster.VOTERS ? "broker,controller" : "broker"));
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "node.id",
+                Integer.toString(id),
+                "process.roles",
+                id <= Cluster.VOTERS ? "broker,controller" : "broker"));
         cluster.settings.forEach((key, value) -> settings.put(key, value.replace("{ip}", host.ip())));
         return NodeConfig.parse(settings);
     }
 
-    private void exit() { kill(); world.timeline.after(RESTART_US, this::start); }
+    private void exit() {
+        kill();
+        world.timeline.after(RESTART_US, this::start);
+    }
 
     /** Like SIGKILL. */
-    public void kill() { process.kill(); }
+    public void kill() {
+        process.kill();
+    }
 
     /** Like SIGTERM, and waits for the exit. A node that is still starting is killed. */
     public void stop() throws Exception {
         SimProcess stopping = process;
-        if (isServing()) { stopping.start("shutdown", node::close); node = null; } else { kill(); }
+        if (isServing()) {
+            stopping.start("shutdown", node::close);
+            node = null;
+        } else {
+            kill();
+        }
         world.await(this + " to stop", () -> !stopping.isAlive());
     }
 
     /** Loses a part of the writes since the last fsync. Peers notice only silence. */
-    public void losePower() { host.powerOff(); kill(); disk.losePower(); boots++; }
+    public void losePower() {
+        host.powerOff();
+        kill();
+        disk.losePower();
+        boots++;
+    }
 
     /** Returns the current or last process. */
-    public SimProcess process() { return process; }
+    public SimProcess process() {
+        return process;
+    }
 
-    public boolean isAlive() { return process != null && process.isAlive(); }
+    public boolean isAlive() {
+        return process != null && process.isAlive();
+    }
 
-    public boolean isServing() { return node != null; }
+    public boolean isServing() {
+        return node != null;
+    }
 
     /** Returns the node while it is serving, and otherwise null. */
-    public BraidNode node() { return node; }
+    public BraidNode node() {
+        return node;
+    }
 
     /** Returns the metadata of a serving node. */
-    public ClusterImage image() { return Probes.read(node, "broker.metadata", MetadataSource.class).image(); }
+    public ClusterImage image() {
+        return Probes.read(node, "broker.metadata", MetadataSource.class).image();
+    }
 
-    boolean reaches(Machine other) { return isAlive() && other.isAlive() && world.network.reaches(host, other.host); }
+    boolean reaches(Machine other) {
+        return isAlive() && other.isAlive() && world.network.reaches(host, other.host);
+    }
 
-    @Override public String toString() { return cluster.name + "-" + id; }
+    @Override
+    public String toString() {
+        return cluster.name + "-" + id;
+    }
 }

@@ -8,7 +8,9 @@ public interface Workload {
     default void start() throws Exception {}
 
     /** Returns the faults or operator changes that the run draws from. */
-    default List<Action> actions() { return List.of(); }
+    default List<Action> actions() {
+        return List.of();
+    }
 
     /** Ends this workload's faults. The actions have returned, and the clients keep writing for a moment. */
     default void heal() throws Exception {}

@@ -41,24 +41,40 @@ public final class World {
     }
 
     /** Returns a new generator that depends only on the seed and its purpose, and not on the other features. */
-    public SeededRandom random(String purpose) { return new SeededRandom(new SeededRandom(seed).nextLong() + purpose.hashCode()); }
+    public SeededRandom random(String purpose) {
+        return new SeededRandom(new SeededRandom(seed).nextLong() + purpose.hashCode());
+    }
 
     /** Returns whether the run includes a feature, by its name on the command line. */
-    public boolean has(String feature) { return features.contains(feature); }
+    public boolean has(String feature) {
+        return features.contains(feature);
+    }
 
-    public boolean isWriting() { return writing; }
+    public boolean isWriting() {
+        return writing;
+    }
 
-    public void stopWriting() { writing = false; }
+    public void stopWriting() {
+        writing = false;
+    }
 
     /** Returns the true time since the start, which no machine's clock shows. */
-    public long nowMs() { return timeline.nowUs() / 1000; }
+    public long nowMs() {
+        return timeline.nowUs() / 1000;
+    }
 
     /** Adds a line to the trace. */
-    public void log(String event) { if (trace.on() && SimProcess.isCallerAlive()) { trace.log("%s: %s", SimProcess.current().name(), event); } }
+    public void log(String event) {
+        if (trace.on() && SimProcess.isCallerAlive()) {
+            trace.log("%s: %s", SimProcess.current().name(), event);
+        }
+    }
 
     /** Ends the run unless an invariant holds. Unlike a thrown {@link Violation}, this also works in callbacks and probes. */
     public void check(boolean holds, String invariant, Supplier<String> detail) {
-        if (!holds && SimProcess.isCallerAlive()) { kernel.fail(new Violation(invariant, detail.get())); }
+        if (!holds && SimProcess.isCallerAlive()) {
+            kernel.fail(new Violation(invariant, detail.get()));
+        }
     }
 
     /** Creates a process without threads on a new host. */
@@ -71,7 +87,10 @@ public final class World {
     /** Starts a client process, which dies when its task returns. A client object must stay in the process that created it. */
     public SimProcess spawn(String name, SimProcess.Task task) {
         SimProcess process = newProcess(name);
-        process.start(name, () -> { task.run(); process.kill(); });
+        process.start(name, () -> {
+            task.run();
+            process.kill();
+        });
         return process;
     }
 
@@ -80,13 +99,18 @@ public final class World {
         long deadlineMs = nowMs() + PATIENCE_MS;
         for (List<String> left = missing.call(); !left.isEmpty(); left = missing.call()) {
             if (nowMs() > deadlineMs) {
-                throw new Violation("liveness", "after " + PATIENCE_MS / 1000 + " s, still waiting for " + String.join("; ", left.subList(0, Math.min(5, left.size()))));
+                throw new Violation(
+                        "liveness",
+                        "after " + PATIENCE_MS / 1000 + " s, still waiting for "
+                                + String.join("; ", left.subList(0, Math.min(5, left.size()))));
             }
             Thread.sleep(POLL_MS);
         }
     }
 
-    public void await(String description, Callable<Boolean> condition) throws Exception { awaitNone(() -> condition.call() ? List.of() : List.of(description)); }
+    public void await(String description, Callable<Boolean> condition) throws Exception {
+        awaitNone(() -> condition.call() ? List.of() : List.of(description));
+    }
 
     /** Waits for a request, and returns false if it failed. It may still take effect in that case. */
     public boolean succeeds(String description, Future<?> request) throws InterruptedException {

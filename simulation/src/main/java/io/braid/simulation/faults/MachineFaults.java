@@ -12,27 +12,64 @@ import java.util.List;
 
 /** Faults that a cluster must survive without losing a record. Each ends by itself. */
 public final class MachineFaults implements Workload {
-    private static final List<String> THREADS = List.of("braid-shard", "braid-image", "braid-state-reader", "braid-reader", "braid-log-background", "braid-network", "braid-flush");
+    private static final List<String> THREADS = List.of(
+            "braid-shard",
+            "braid-image",
+            "braid-state-reader",
+            "braid-reader",
+            "braid-log-background",
+            "braid-network",
+            "braid-flush");
 
     private final Cluster cluster;
     private final World world;
     private final List<Machine> struck = new ArrayList<>();
 
     /** Starts a fault, and returns its repair. */
-    private interface Fault { Runnable strike(Machine machine, SeededRandom random) throws Exception; }
+    private interface Fault {
+        Runnable strike(Machine machine, SeededRandom random) throws Exception;
+    }
 
-    public MachineFaults(Cluster cluster) { this.cluster = cluster; world = cluster.world; }
+    public MachineFaults(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+    }
 
-    @Override public List<Action> actions() {
+    @Override
+    public List<Action> actions() {
         return List.of(
-            fault("kill", 20, (machine, random) -> { machine.kill(); return machine::start; }),
-            fault("restart", 10, (machine, random) -> { machine.stop(); return machine::start; }),
-            fault("pause", 10, (machine, random) -> { machine.process().pause(); return machine.process()::resume; }),
-            fault("isolate", 10, (machine, random) -> world.network.cut((from, to) -> from == machine.host || to == machine.host)),
-            fault("cut a link", 10, (machine, random) -> { Host other = random.pick(cluster.machines).host; return world.network.cut((from, to) -> from == machine.host && to == other); }),
-            fault("delay packets", 10, (machine, random) -> { machine.host.delay(random.between(1_000, 300_000)); return () -> machine.host.delay(0); }),
-            fault("starve threads", 10, (machine, random) -> { machine.process().starve(random.pick(THREADS), random.between(1_000, 500_000)); return () -> machine.process().starve("", 0); }),
-            new Action("reset connections", 10, random -> random.pick(cluster.machines).host.resetConnections(1 + random.below(4))));
+                fault("kill", 20, (machine, random) -> {
+                    machine.kill();
+                    return machine::start;
+                }),
+                fault("restart", 10, (machine, random) -> {
+                    machine.stop();
+                    return machine::start;
+                }),
+                fault("pause", 10, (machine, random) -> {
+                    machine.process().pause();
+                    return machine.process()::resume;
+                }),
+                fault(
+                        "isolate",
+                        10,
+                        (machine, random) ->
+                                world.network.cut((from, to) -> from == machine.host || to == machine.host)),
+                fault("cut a link", 10, (machine, random) -> {
+                    Host other = random.pick(cluster.machines).host;
+                    return world.network.cut((from, to) -> from == machine.host && to == other);
+                }),
+                fault("delay packets", 10, (machine, random) -> {
+                    machine.host.delay(random.between(1_000, 300_000));
+                    return () -> machine.host.delay(0);
+                }),
+                fault("starve threads", 10, (machine, random) -> {
+                    machine.process().starve(random.pick(THREADS), random.between(1_000, 500_000));
+                    return () -> machine.process().starve("", 0);
+                }),
+                new Action("reset connections", 10, random -> random.pick(cluster.machines)
+                        .host
+                        .resetConnections(1 + random.below(4))));
     }
 
     private Action fault(String name, int weight, Fault fault) {
@@ -51,5 +88,8 @@ public final class MachineFaults implements Workload {
         });
     }
 
-    @Override public void heal() throws Exception { cluster.awaitServing(); }
+    @Override
+    public void heal() throws Exception {
+        cluster.awaitServing();
+    }
 }

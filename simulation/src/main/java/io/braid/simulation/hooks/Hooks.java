@@ -19,9 +19,13 @@ public abstract class Hooks {
 
     protected final Thread thread;
 
-    protected Hooks(Thread thread) { this.thread = thread; }
+    protected Hooks(Thread thread) {
+        this.thread = thread;
+    }
 
-    protected static void setRunning(Hooks next) { running = next; }
+    protected static void setRunning(Hooks next) {
+        running = next;
+    }
 
     /** Returns null unless the caller is a simulated thread outside the kernel. */
     protected static Hooks caller() {
@@ -30,20 +34,32 @@ public abstract class Hooks {
     }
 
     protected abstract void onPark(long ns);
+
     protected abstract void onUnpark();
+
     protected abstract void onInterrupt();
+
     protected abstract boolean onStart(Thread child);
+
     protected abstract void onRun();
+
     protected abstract void onExit();
+
     protected abstract long nowNs();
+
     protected abstract long wallMs();
+
     protected abstract RandomGenerator random();
 
-    public static boolean park() { return parkNanos(FOREVER); }
+    public static boolean park() {
+        return parkNanos(FOREVER);
+    }
 
     public static boolean parkNanos(long ns) {
         Hooks caller = caller();
-        if (caller != null && ns > 0) { caller.onPark(ns); }
+        if (caller != null && ns > 0) {
+            caller.onPark(ns);
+        }
         return caller != null;
     }
 
@@ -53,34 +69,65 @@ public abstract class Hooks {
 
     public static boolean unpark(Thread thread) {
         Hooks target = caller() == null || thread == null ? null : THREADS.get(idOf(thread));
-        if (target != null) { target.onUnpark(); }
+        if (target != null) {
+            target.onUnpark();
+        }
         return target != null;
     }
 
     public static boolean interrupt(Thread thread) {
         Hooks target = caller() == null || thread == Thread.currentThread() ? null : THREADS.get(idOf(thread));
-        if (target != null) { target.onInterrupt(); }
+        if (target != null) {
+            target.onInterrupt();
+        }
         return target != null;
     }
 
-    public static boolean start(Thread thread) { return caller() != null && caller().onStart(thread); }
+    public static boolean start(Thread thread) {
+        return caller() != null && caller().onStart(thread);
+    }
 
     public static void run() {
         Hooks self = THREADS.get(idOf(Thread.currentThread()));
-        if (self != null) { self.onRun(); }
+        if (self != null) {
+            self.onRun();
+        }
     }
 
-    public static void exit() { if (caller() != null) { caller().onExit(); } }
+    public static void exit() {
+        if (caller() != null) {
+            caller().onExit();
+        }
+    }
 
-    public static long nanoTime() { return caller() == null ? System.nanoTime() : caller().nowNs(); }
+    public static long nanoTime() {
+        return caller() == null ? System.nanoTime() : caller().nowNs();
+    }
 
-    public static long currentTimeMillis() { return caller() == null ? System.currentTimeMillis() : caller().wallMs(); }
+    public static long currentTimeMillis() {
+        return caller() == null ? System.currentTimeMillis() : caller().wallMs();
+    }
 
-    public static long nextSeed(long real) { return caller() == null ? real : caller().random().nextLong(); }
+    public static long nextSeed(long real) {
+        return caller() == null ? real : caller().random().nextLong();
+    }
 
     public static boolean nextBytes(byte[] bytes) {
-        if (caller() != null) { caller().random().nextBytes(bytes); }
+        if (caller() != null) {
+            caller().random().nextBytes(bytes);
+        }
         return caller() != null;
+    }
+
+    /**
+     * Spreads the JVM's table of method types, in which equal hash codes make linking lambdas quadratic. Classes that may
+     * already be in the table when the agent starts keep their hash codes.
+     */
+    public static int hashOf(Class<?> type) {
+        String name = type.getName();
+        boolean later =
+                name.startsWith("org.apache.") || (name.startsWith("io.") && !name.startsWith("io.braid.simulation."));
+        return later ? name.hashCode() : type.hashCode();
     }
 
     /** Replaces the common pool, whose threads would belong to no process. */
@@ -89,5 +136,7 @@ public abstract class Hooks {
     }
 
     @SuppressWarnings("deprecation") // Its replacement needs Java 19.
-    protected static long idOf(Thread thread) { return thread.getId(); }
+    protected static long idOf(Thread thread) {
+        return thread.getId();
+    }
 }

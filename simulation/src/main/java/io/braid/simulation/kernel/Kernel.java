@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Kernel {
     private static final long STUCK_S = 120;
-private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.waits");
+    private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.waits");
 
     private final Trace trace;
     final Timeline timeline;
@@ -31,13 +31,19 @@ private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.
     private long fingerprint;
     int threads;
 
-    public Kernel(Timeline timeline, SeededRandom random, Trace trace) { this.trace = trace; this.timeline = timeline; this.random = random; }
+    public Kernel(Timeline timeline, SeededRandom random, Trace trace) {
+        this.trace = trace;
+        this.timeline = timeline;
+        this.random = random;
+    }
 
     /** Creates a process without threads. */
     public SimProcess newProcess(String name, SimClock clock) {
         SimProcess process = new SimProcess(this, name, clock);
         processes.add(process);
-        if (ending) { process.kill(); }
+        if (ending) {
+            process.kill();
+        }
         return process;
     }
 
@@ -48,13 +54,19 @@ private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.
      */
     public Violation run(SimProcess first, SimProcess.Task main) throws InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
-            if (SimProcess.isCallerAlive()) { fail(cause); }
+            if (SimProcess.isCallerAlive()) {
+                fail(cause);
+            }
         });
-        first.start("main", () -> { main.run(); end(); });
+        first.start("main", () -> {
+            main.run();
+            end();
+        });
         dispatch();
         for (long steps = -1; !ended.await(STUCK_S, TimeUnit.SECONDS); steps = timeline.steps()) {
             if (steps == timeline.steps()) {
-                Violation stuck = new Violation("every thread yields", "a thread spins, or waits outside the simulation");
+                Violation stuck =
+                        new Violation("every thread yields", "a thread spins, or waits outside the simulation");
                 stuck.setStackTrace(selected.stack());
                 return stuck;
             }
@@ -63,14 +75,20 @@ private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.
     }
 
     /** Returns false if threads are stuck, so that this JVM cannot run another seed. */
-    public boolean hasEnded() { return ended.getCount() == 0; }
+    public boolean hasEnded() {
+        return ended.getCount() == 0;
+    }
 
     /** Returns the hash of everything that happened before the end. */
-    public long fingerprint() { return fingerprint; }
+    public long fingerprint() {
+        return fingerprint;
+    }
 
     /** Ends the run with a violation, even if the caller's code swallows exceptions. */
     public void fail(Throwable cause) {
-        if (ending) { return; }
+        if (ending) {
+            return;
+        }
         if (cause instanceof Violation violated) {
             violation = violated;
         } else {
@@ -91,25 +109,44 @@ private static final boolean TRACE_WAITS = Boolean.getBoolean("braid.simulation.
     /** Shows where two runs of a seed diverge, or where a thread hangs. */
     void traceWait(SimThread thread, long ns) {
         if (TRACE_WAITS) {
-            trace.log("%s: %s waits %d ns, fingerprint %016x, at %s", thread.process.name(), Thread.currentThread().getName(), ns, timeline.fingerprint(),
-                Arrays.stream(thread.stack()).filter(frame -> !frame.getClassName().matches("java.*|io.braid.simulation.(kernel|hooks|net).*")).limit(3).toList());
+            trace.log(
+                    "%s: %s waits %d ns, fingerprint %016x, at %s",
+                    thread.process.name(),
+                    Thread.currentThread().getName(),
+                    ns,
+                    timeline.fingerprint(),
+                    Arrays.stream(thread.stack())
+                            .filter(frame ->
+                                    !frame.getClassName().matches("java.*|io.braid.simulation.(kernel|hooks|net).*"))
+                            .limit(3)
+                            .toList());
         }
     }
 
-    void onKilled(SimProcess process) { processes.remove(process); }
+    void onKilled(SimProcess process) {
+        processes.remove(process);
+    }
 
-    void select(SimThread thread) { selected = thread; }
+    void select(SimThread thread) {
+        selected = thread;
+    }
 
     /** Runs events until a thread is due, and resumes it. The caller must touch no shared state afterward. */
     void dispatch() {
         selected = null;
         while (selected == null && threads > 0) {
             try {
-                if (!timeline.step()) { throw new Violation("liveness", "all threads wait forever"); }
+                if (!timeline.step()) {
+                    throw new Violation("liveness", "all threads wait forever");
+                }
             } catch (RuntimeException e) {
                 fail(e);
             }
         }
-        if (selected == null) { ended.countDown(); } else { selected.resume(); }
+        if (selected == null) {
+            ended.countDown();
+        } else {
+            selected.resume();
+        }
     }
 }

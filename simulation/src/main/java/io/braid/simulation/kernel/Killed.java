@@ -4,5 +4,7 @@ package io.braid.simulation.kernel;
 final class Killed extends Error {
     private static final long serialVersionUID = 1L;
 
-    Killed() { super("the process was killed", null, false, false); }
+    Killed() {
+        super("the process was killed", null, false, false);
+    }
 }

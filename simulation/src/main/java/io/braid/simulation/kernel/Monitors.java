@@ -18,12 +18,21 @@ final class Monitors {
         final SimThread thread;
         final Object monitor;
 
-        Waiter(SimThread thread, Object monitor) { this.thread = thread; this.monitor = monitor; }
+        Waiter(SimThread thread, Object monitor) {
+            this.thread = thread;
+            this.monitor = monitor;
+        }
     }
 
-    void onBlock(SimThread thread) { if (!thread.held.isEmpty()) { blockedHolders.add(thread); } }
+    void onBlock(SimThread thread) {
+        if (!thread.held.isEmpty()) {
+            blockedHolders.add(thread);
+        }
+    }
 
-    void onResume(SimThread thread) { blockedHolders.remove(thread); }
+    void onResume(SimThread thread) {
+        blockedHolders.remove(thread);
+    }
 
     void enter(SimThread thread, Object monitor) {
         while (isHeld(monitor)) {
@@ -43,35 +52,47 @@ final class Monitors {
 
     void await(SimThread thread, Object monitor, long ns) throws InterruptedException {
         int entries = 0;
-        for (; lastEntry(thread, monitor) >= 0; entries++) { exit(thread, monitor); }
+        for (; lastEntry(thread, monitor) >= 0; entries++) {
+            exit(thread, monitor);
+        }
         Waiter waiter = new Waiter(thread, monitor);
         waiting.add(waiter);
         try {
             thread.await(() -> !waiting.contains(waiter), ns);
         } finally {
             waiting.remove(waiter);
-            for (; entries > 0; entries--) { enter(thread, monitor); }
+            for (; entries > 0; entries--) {
+                enter(thread, monitor);
+            }
         }
     }
 
-    void signal(Object monitor) { wake(waiting, monitor); }
+    void signal(Object monitor) {
+        wake(waiting, monitor);
+    }
 
     private boolean isHeld(Object monitor) {
         for (int i = 0; i < blockedHolders.size(); i++) {
-            if (lastEntry(blockedHolders.get(i), monitor) >= 0) { return true; }
+            if (lastEntry(blockedHolders.get(i), monitor) >= 0) {
+                return true;
+            }
         }
         return false;
     }
 
     static int lastEntry(SimThread thread, Object monitor) {
         int index = thread.held.size() - 1;
-        while (index >= 0 && thread.held.get(index) != monitor) { index--; }
+        while (index >= 0 && thread.held.get(index) != monitor) {
+            index--;
+        }
         return index;
     }
 
     private static void wake(List<Waiter> waiters, Object monitor) {
         for (int i = waiters.size() - 1; i >= 0; i--) {
-            if (waiters.get(i).monitor == monitor) { waiters.remove(i).thread.wake(); }
+            if (waiters.get(i).monitor == monitor) {
+                waiters.remove(i).thread.wake();
+            }
         }
     }
 }

@@ -17,16 +17,32 @@ public final class ProcessStatics {
 
     /** The method that creates each field's value. That of a SHARED cache takes a size. */
     private static final Map<String, String> FACTORIES = Map.of(
-            "io/netty/util/concurrent/GlobalEventExecutor.INSTANCE", CONSTRUCTOR,
-            "io/netty/util/concurrent/DefaultThreadFactory.poolId", SAME,
-            "io/netty/channel/DefaultChannelId.nextSequence", SAME,
-            "io/braid/client/network/EventLoops.sharedGroup", SAME,
-            "io/braid/client/network/EventLoops.sharedUsers", SAME,
-            "io/braid/client/network/LoginExchange.HASHING", "hashing", "io/braid/client/producer/CompressionPool.POOL", "create", "io/braid/log/index/FenceCache.SHARED", CONSTRUCTOR, "io/braid/log/read/SortedWindows.SHARED", "ofHeap",
-"io/braid/protocol/runtime/NodeRuntime.SYSTEM", SAME);
+            "io/netty/util/concurrent/GlobalEventExecutor.INSTANCE",
+            CONSTRUCTOR,
+            "io/netty/util/concurrent/DefaultThreadFactory.poolId",
+            SAME,
+            "io/netty/channel/DefaultChannelId.nextSequence",
+            SAME,
+            "io/braid/client/network/EventLoops.sharedGroup",
+            SAME,
+            "io/braid/client/network/EventLoops.sharedUsers",
+            SAME,
+            "io/braid/client/network/LoginExchange.HASHING",
+            "hashing",
+            "io/braid/client/producer/CompressionPool.POOL",
+            "create",
+            "io/braid/log/index/FenceCache.SHARED",
+            CONSTRUCTOR,
+            "io/braid/log/read/SortedWindows.SHARED",
+            "ofHeap",
+            "io/braid/protocol/runtime/NodeRuntime.SYSTEM",
+            SAME);
 
-    private static final Set<String> COPIED_TYPES = Set.of("Ljava/util/concurrent/atomic/AtomicInteger;", "Ljava/util/concurrent/atomic/AtomicLong;",
-            "Ljava/util/concurrent/Semaphore;", "Ljava/util/Random;");
+    private static final Set<String> COPIED_TYPES = Set.of(
+            "Ljava/util/concurrent/atomic/AtomicInteger;",
+            "Ljava/util/concurrent/atomic/AtomicLong;",
+            "Ljava/util/concurrent/Semaphore;",
+            "Ljava/util/Random;");
 
     private ProcessStatics() {}
 
@@ -38,25 +54,38 @@ public final class ProcessStatics {
     /** Returns the caller's value of a field, given the value that its class initializer set. */
     public static Object get(Object initial, String field) {
         SimThread thread = SimThread.current();
-        if (thread == null || !thread.initializers.isEmpty()) { return initial instanceof Number ? create(initial, field) : initial; }
- return thread.process.local(field, () -> create(initial, field));
+        if (thread == null || !thread.initializers.isEmpty()) {
+            return initial instanceof Number ? create(initial, field) : initial;
+        }
+        return thread.process.local(field, () -> create(initial, field));
     }
 
-    public static void put(Object value, String field) { SimProcess.current().setLocal(field, value); }
+    public static void put(Object value, String field) {
+        SimProcess.current().setLocal(field, value);
+    }
 
     private static Object create(Object initial, String field) {
-        if (initial instanceof AtomicInteger counter) { return new AtomicInteger(counter.get()); }
-        else if (initial instanceof AtomicLong counter) { return new AtomicLong(counter.get()); }
-        else if (initial instanceof Semaphore budget) { return new Semaphore(budget.availablePermits(), budget.isFair()); }
-else if (initial instanceof NodeRuntime) { return SimProcess.current().runtime(); }
-        else if (initial instanceof Random) { return new Random(Calls.seed()); }
+        if (initial instanceof AtomicInteger counter) {
+            return new AtomicInteger(counter.get());
+        } else if (initial instanceof AtomicLong counter) {
+            return new AtomicLong(counter.get());
+        } else if (initial instanceof Semaphore budget) {
+            return new Semaphore(budget.availablePermits(), budget.isFair());
+        } else if (initial instanceof NodeRuntime) {
+            return SimProcess.current().runtime();
+        } else if (initial instanceof Random) {
+            return new Random(Calls.seed());
+        }
         String factory = FACTORIES.getOrDefault(field, SAME);
-        if (factory.equals(SAME)) { return initial; }
+        if (factory.equals(SAME)) {
+            return initial;
+        }
         try {
-            Class<?> owner = Class.forName(field.substring(0, field.indexOf('.')).replace('/', '.'));
-boolean cache = field.endsWith(".SHARED");
-Class<?>[] types = cache ? new Class<?>[] {long.class} : new Class<?>[0];
-Object[] arguments = cache ? new Object[] {Calls.maxMemory(null)} : new Object[0];
+            Class<?> owner =
+                    Class.forName(field.substring(0, field.indexOf('.')).replace('/', '.'));
+            boolean cache = field.endsWith(".SHARED");
+            Class<?>[] types = cache ? new Class<?>[] {long.class} : new Class<?>[0];
+            Object[] arguments = cache ? new Object[] {Calls.maxMemory(null)} : new Object[0];
             if (factory.equals(CONSTRUCTOR)) {
                 Constructor<?> constructor = owner.getDeclaredConstructor(types);
                 constructor.setAccessible(true);

@@ -27,39 +27,70 @@ public final class SimProcess {
 
     /** The body of a thread. An exception fails the run. */
     @FunctionalInterface
-    public interface Task { void run() throws Exception; }
+    public interface Task {
+        void run() throws Exception;
+    }
 
-    SimProcess(Kernel kernel, String name, SimClock clock) { this.kernel = kernel; this.name = name; this.clock = clock; }
+    SimProcess(Kernel kernel, String name, SimClock clock) {
+        this.kernel = kernel;
+        this.name = name;
+        this.clock = clock;
+    }
 
     /** Returns the process of the calling thread. */
-    public static SimProcess current() { return SimThread.current().process; }
+    public static SimProcess current() {
+        return SimThread.current().process;
+    }
 
     /** Returns whether the caller is a simulated thread whose process has not been killed. */
-    public static boolean isCallerAlive() { return SimThread.current() != null && current().alive; }
+    public static boolean isCallerAlive() {
+        return SimThread.current() != null && current().alive;
+    }
 
-    public String name() { return name; }
-    public SimClock clock() { return clock; }
+    public String name() {
+        return name;
+    }
+
+    public SimClock clock() {
+        return clock;
+    }
 
     /** Returns the runtime of the node or clients in this process. Only the process itself may call this. */
     public NodeRuntime runtime() {
         return local("runtime", () -> {
             SeededRandom random = kernel.random.split();
-            return new NodeRuntime(clock, random, random, Calls.timers(), Thread::new, FastThreadLocalThread::new, SelectorProvider.provider());
+            return new NodeRuntime(
+                    clock,
+                    random,
+                    random,
+                    Calls.timers(),
+                    Thread::new,
+                    FastThreadLocalThread::new,
+                    SelectorProvider.provider());
         });
     }
 
-    public boolean isAlive() { return alive; }
-    public boolean isPaused() { return paused; }
+    public boolean isAlive() {
+        return alive;
+    }
+
+    public boolean isPaused() {
+        return paused;
+    }
 
     /** Starts a thread in this process, unless the process is dead. */
     public Thread start(String threadName, Task task) {
-        Thread thread = new Thread(() -> {
-            try {
-                task.run();
-            } catch (Exception e) {
-                if (alive) { kernel.fail(e); }
-            }
-        }, threadName);
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        task.run();
+                    } catch (Exception e) {
+                        if (alive) {
+                            kernel.fail(e);
+                        }
+                    }
+                },
+                threadName);
         if (alive) {
             SimThread.adopt(thread, this);
             thread.start();
@@ -78,10 +109,14 @@ public final class SimProcess {
         }
     }
 
-    public void onKill(Runnable release) { onKill.add(release); }
+    public void onKill(Runnable release) {
+        onKill.add(release);
+    }
 
     /** Like SIGSTOP. */
-    public void pause() { paused = alive; }
+    public void pause() {
+        paused = alive;
+    }
 
     /** Like SIGCONT. */
     public void resume() {
@@ -91,16 +126,23 @@ public final class SimProcess {
     }
 
     /** Delays each wakeup of the threads whose names have this prefix by up to {@code us}, so that their queues grow. */
-    public void starve(String prefix, long us) { slowThreads = prefix; slowUs = us; }
+    public void starve(String prefix, long us) {
+        slowThreads = prefix;
+        slowUs = us;
+    }
 
     /** Returns a value that exists once per process, and creates it if it is missing. */
     @SuppressWarnings("unchecked")
     public <T> T local(String key, Supplier<T> initial) {
-        if (!locals.containsKey(key)) { locals.put(key, initial.get()); }
+        if (!locals.containsKey(key)) {
+            locals.put(key, initial.get());
+        }
         return (T) locals.get(key);
     }
 
-    void setLocal(String key, Object value) { locals.put(key, value); }
+    void setLocal(String key, Object value) {
+        locals.put(key, value);
+    }
 
     long wakeupDelayUs(Thread thread) {
         SeededRandom random = kernel.random;
@@ -108,5 +150,11 @@ public final class SimProcess {
         return random.between(2, starved ? slowUs : random.oneIn(50) ? 3_000 : 100);
     }
 
-    void onDue(SimThread thread) { if (paused) { deferred.add(thread); } else { kernel.select(thread); } }
+    void onDue(SimThread thread) {
+        if (paused) {
+            deferred.add(thread);
+        } else {
+            kernel.select(thread);
+        }
+    }
 }

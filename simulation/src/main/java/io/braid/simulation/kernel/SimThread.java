@@ -38,13 +38,21 @@ public final class SimThread extends Hooks {
     private boolean permit;
     private boolean interruptPending;
 
-    private SimThread(Thread thread, SimProcess process) { super(thread); this.process = process; this.kernel = process.kernel; }
+    private SimThread(Thread thread, SimProcess process) {
+        super(thread);
+        this.process = process;
+        this.kernel = process.kernel;
+    }
 
     /** Returns the calling thread, or null outside the simulation. */
-    public static SimThread current() { return (SimThread) caller(); }
+    public static SimThread current() {
+        return (SimThread) caller();
+    }
 
     /** Returns null if the thread has not started, has ended, or is not simulated. */
-    static SimThread of(Thread thread) { return (SimThread) THREADS.get(idOf(thread)); }
+    static SimThread of(Thread thread) {
+        return (SimThread) THREADS.get(idOf(thread));
+    }
 
     static void adopt(Thread thread, SimProcess process) {
         SimThread adopted = new SimThread(thread, process);
@@ -62,10 +70,13 @@ public final class SimThread extends Hooks {
         waiting = true;
         if (ns < LONGEST_TIMEOUT_NS) {
             long turn = turns;
-            kernel.timeline.afterUnless(process.clock().toTrueUs(ns) + process.wakeupDelayUs(thread), () -> turns != turn || !waiting, () -> {
-                waiting = false;
-                process.onDue(this);
-            });
+            kernel.timeline.afterUnless(
+                    process.clock().toTrueUs(ns) + process.wakeupDelayUs(thread),
+                    () -> turns != turn || !waiting,
+                    () -> {
+                        waiting = false;
+                        process.onDue(this);
+                    });
         }
         kernel.monitors.onBlock(this);
         setRunning(null);
@@ -76,44 +87,69 @@ public final class SimThread extends Hooks {
     /** Waits for a condition whose changes call {@link #wake}, or for the timeout. */
     void await(BooleanSupplier condition, long ns) throws InterruptedException {
         long start = process.clock().nowNs();
-        for (long left = ns; left > 0 && !condition.getAsBoolean(); left = ns - (process.clock().nowNs() - start)) {
-            if (Thread.interrupted()) { throw new InterruptedException(); }
+        for (long left = ns;
+                left > 0 && !condition.getAsBoolean();
+                left = ns - (process.clock().nowNs() - start)) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             block(left);
         }
     }
 
     /** Ends the current {@link #block}, if there is one. */
-    public void wake() { if (waiting) { waiting = false; schedule(); } }
+    public void wake() {
+        if (waiting) {
+            waiting = false;
+            schedule();
+        }
+    }
 
-    void schedule() { kernel.timeline.after(process.wakeupDelayUs(thread), () -> process.onDue(this)); }
+    void schedule() {
+        kernel.timeline.after(process.wakeupDelayUs(thread), () -> process.onDue(this));
+    }
 
     void resume() {
         resumed = true;
-        if (thread != Thread.currentThread()) { LockSupport.unpark(thread); }
+        if (thread != Thread.currentThread()) {
+            LockSupport.unpark(thread);
+        }
     }
 
     private void awaitTurn() {
-        while (!resumed) { LockSupport.park(); }
+        while (!resumed) {
+            LockSupport.park();
+        }
         resumed = false;
         turns++;
         readings = 0;
         random = new SplittableRandom(kernel.random.nextLong());
         kernel.monitors.onResume(this);
         setRunning(this);
-        if (interruptPending) { interruptPending = false; thread.interrupt(); }
+        if (interruptPending) {
+            interruptPending = false;
+            thread.interrupt();
+        }
         throwIfKilled();
     }
 
-    void throwIfKilled() { if (!process.isAlive()) { throw new Killed(); } }
+    void throwIfKilled() {
+        if (!process.isAlive()) {
+            throw new Killed();
+        }
+    }
 
     void join(long ns) throws InterruptedException {
         joiners.add(current());
         current().await(() -> of(thread) == null, ns);
     }
 
-    StackTraceElement[] stack() { return thread.getStackTrace(); }
+    StackTraceElement[] stack() {
+        return thread.getStackTrace();
+    }
 
-    @Override protected void onPark(long ns) {
+    @Override
+    protected void onPark(long ns) {
         throwIfKilled();
         if (!permit) {
             parked = true;
@@ -123,20 +159,43 @@ public final class SimThread extends Hooks {
         permit = false;
     }
 
-    @Override protected void onUnpark() { permit = true; if (parked) { wake(); } }
+    @Override
+    protected void onUnpark() {
+        permit = true;
+        if (parked) {
+            wake();
+        }
+    }
 
-    @Override protected void onInterrupt() { interruptPending = true; wake(); }
+    @Override
+    protected void onInterrupt() {
+        interruptPending = true;
+        wake();
+    }
 
-    @Override protected boolean onStart(Thread child) {
-        boolean servesJvm = !initializers.isEmpty() || child.getClass().getName().startsWith("jdk.");
-        if (servesJvm || of(child) != null) { return false; }
-        if (process.isAlive()) { adopt(child, process); }
+    @Override
+    protected boolean onStart(Thread child) {
+        boolean servesJvm =
+                !initializers.isEmpty() || child.getClass().getName().startsWith("jdk.");
+        if (servesJvm || of(child) != null) {
+            return false;
+        }
+        if (process.isAlive()) {
+            adopt(child, process);
+        }
         return !process.isAlive();
     }
 
-    @Override protected void onRun() { if (!begun) { begun = true; awaitTurn(); } }
+    @Override
+    protected void onRun() {
+        if (!begun) {
+            begun = true;
+            awaitTurn();
+        }
+    }
 
-    @Override protected void onExit() {
+    @Override
+    protected void onExit() {
         THREADS.remove(idOf(thread));
         process.threads.remove(this);
         kernel.threads--;
@@ -145,14 +204,25 @@ public final class SimThread extends Hooks {
         kernel.dispatch();
     }
 
-    @Override protected long nowNs() { return readsClock() ? process.clock().nowNs() : 0; }
+    @Override
+    protected long nowNs() {
+        return readsClock() ? process.clock().nowNs() : 0;
+    }
 
-    @Override protected long wallMs() { return readsClock() ? process.clock().wallMs() : 0; }
+    @Override
+    protected long wallMs() {
+        return readsClock() ? process.clock().wallMs() : 0;
+    }
 
     private boolean readsClock() {
-        if (initializers.isEmpty() && ++readings > SPIN_READINGS) { block(1_000_000); }
+        if (initializers.isEmpty() && ++readings > SPIN_READINGS) {
+            block(1_000_000);
+        }
         return initializers.isEmpty();
     }
 
-    @Override protected RandomGenerator random() { return initializers.isEmpty() ? random : initializers.peek(); }
+    @Override
+    protected RandomGenerator random() {
+        return initializers.isEmpty() ? random : initializers.peek();
+    }
 }

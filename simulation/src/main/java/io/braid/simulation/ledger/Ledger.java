@@ -20,18 +20,30 @@ public final class Ledger {
     private final List<TopicHistory> shared = new ArrayList<>();
     private final Map<List<Object>, NavigableMap<Integer, Write>> byWriter = new HashMap<>();
 
-    public Ledger(Consumer<Violation> violations, Timeline timeline) { this.violations = violations; this.timeline = timeline; }
+    public Ledger(Consumer<Violation> violations, Timeline timeline) {
+        this.violations = violations;
+        this.timeline = timeline;
+    }
 
     /** Starts the history of a topic. */
-    public TopicHistory add(String name, int partitions) { return new TopicHistory(name, partitions); }
+    public TopicHistory add(String name, int partitions) {
+        return new TopicHistory(name, partitions);
+    }
 
     /** Offers a topic to the writers and readers of all features. */
-    public TopicHistory share(TopicHistory topic) { shared.add(topic); return topic; }
+    public TopicHistory share(TopicHistory topic) {
+        shared.add(topic);
+        return topic;
+    }
 
     /** Returns the shared topics. Their names start with {@code app.}, and they are never deleted. */
-    public List<TopicHistory> shared() { return shared; }
+    public List<TopicHistory> shared() {
+        return shared;
+    }
 
-    public List<Write> writes() { return writes; }
+    public List<Write> writes() {
+        return writes;
+    }
 
     /** Creates a record for a random partition of a shared topic. */
     public Write newWrite(String writer, SeededRandom random) {
@@ -40,26 +52,39 @@ public final class Ledger {
     }
 
     public Write newWrite(String writer, TopicHistory topic, int partition, SeededRandom random) {
-        Write write = new Write(writes.size(), topic, partition, writer, "k" + partition + "-" + random.below(8), random.below(random.oneIn(20) ? 20_000 : 200), timeline.nowUs() / 1000);
+        Write write = new Write(
+                writes.size(),
+                topic,
+                partition,
+                writer,
+                "k" + partition + "-" + random.below(8),
+                random.below(random.oneIn(20) ? 20_000 : 200),
+                timeline.nowUs() / 1000);
         writes.add(write);
         return write;
     }
 
     /** Records an acknowledgment with {@code acks=all}, or a reader's sighting. A negative offset reveals nothing. */
     public void onStored(Write write, long offset) {
-        if (offset < 0 || offset == write.offset) { return; }
+        if (offset < 0 || offset == write.offset) {
+            return;
+        }
         timeline.mix(write.id * 31L + offset);
         check(write.offset < 0, "a record is stored once", () -> write + " is also at offset " + offset);
         write.offset = offset;
         check(!write.rejected, "a rejected record is not stored", write::toString);
         Write other = write.topic.stored(write.partition).put(offset, write);
         check(other == null, "committed records never change", () -> write + " replaced " + other);
-        NavigableMap<Integer, Write> sent = byWriter.computeIfAbsent(List.of(write.writer, write.topic.name, write.topic, write.partition), unused -> new TreeMap<>());
+        NavigableMap<Integer, Write> sent = byWriter.computeIfAbsent(
+                List.of(write.writer, write.topic.name, write.topic, write.partition), unused -> new TreeMap<>());
         sent.put(write.id, write);
         Map.Entry<Integer, Write> before = sent.lowerEntry(write.id);
         Map.Entry<Integer, Write> after = sent.higherEntry(write.id);
-        check((before == null || before.getValue().offset < offset) && (after == null || after.getValue().offset > offset),
-                "records are stored in order", () -> write + " was sent between " + before + " and " + after);
+        check(
+                (before == null || before.getValue().offset < offset)
+                        && (after == null || after.getValue().offset > offset),
+                "records are stored in order",
+                () -> write + " was sent between " + before + " and " + after);
     }
 
     /** Records an error which promises that the record was not stored. */
@@ -78,10 +103,17 @@ public final class Ledger {
     /** Checks a record that any kind of reader received, and returns its write. */
     public Write onRead(String topic, int partition, long offset, String value) {
         Write write = find(value);
-        check(write.topic.name.equals(topic) && write.partition == partition, "records stay in their partition", () -> write + " was read from " + topic + "-" + partition);
+        check(
+                write.topic.name.equals(topic) && write.partition == partition,
+                "records stay in their partition",
+                () -> write + " was read from " + topic + "-" + partition);
         onStored(write, offset);
         return write;
     }
 
-    void check(boolean holds, String invariant, Supplier<String> detail) { if (!holds) { violations.accept(new Violation(invariant, detail.get())); } }
+    void check(boolean holds, String invariant, Supplier<String> detail) {
+        if (!holds) {
+            violations.accept(new Violation(invariant, detail.get()));
+        }
+    }
 }

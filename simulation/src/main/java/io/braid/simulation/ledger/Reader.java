@@ -16,30 +16,49 @@ public final class Reader {
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final BitSet received = new BitSet();
 
-    public Reader(Ledger ledger, String name, boolean readCommitted) { this.ledger = ledger; this.name = name; this.readCommitted = readCommitted; }
+    public Reader(Ledger ledger, String name, boolean readCommitted) {
+        this.ledger = ledger;
+        this.name = name;
+        this.readCommitted = readCommitted;
+    }
 
     /** Records that the consumer continues at another offset. */
-    public void onSeek(TopicPartition partition, long offset) { positions.put(partition, offset); }
+    public void onSeek(TopicPartition partition, long offset) {
+        positions.put(partition, offset);
+    }
 
     public Write onRecord(String topic, int partition, long offset, String value) {
         Write write = ledger.onRead(topic, partition, offset, value);
         long position = Objects.requireNonNullElse(positions.put(new TopicPartition(topic, partition), offset + 1), 0L);
-        ledger.check(offset >= position, "a reader receives records once and in order", () -> name + " received " + write + " at position " + position);
-        for (Write skipped : write.topic.stored(partition).subMap(Math.min(position, offset), offset).values()) {
+        ledger.check(
+                offset >= position,
+                "a reader receives records once and in order",
+                () -> name + " received " + write + " at position " + position);
+        for (Write skipped : write.topic
+                .stored(partition)
+                .subMap(Math.min(position, offset), offset)
+                .values()) {
             ledger.check(!skipped.isOwed(), "a reader skips no record", () -> name + " skipped " + skipped);
         }
         Write.Decision decision = write.decision.get();
-        ledger.check(!readCommitted || decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
-                "read_committed returns only committed records", () -> name + " received " + write + ", whose transaction is " + decision);
+        ledger.check(
+                !readCommitted || decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
+                "read_committed returns only committed records",
+                () -> name + " received " + write + ", whose transaction is " + decision);
         received.set(write.id);
         return write;
     }
 
-    public boolean hasReceived(Write write) { return received.get(write.id); }
+    public boolean hasReceived(Write write) {
+        return received.get(write.id);
+    }
 
     /** Describes the first records of these topics that the consumer must still receive. */
     public List<String> missing(Collection<TopicHistory> topics) {
-        return ledger.writes().stream().filter(write -> !hasReceived(write) && topics.contains(write.topic) && write.isOwed())
-                .limit(2).map(write -> name + " to receive " + write).toList();
+        return ledger.writes().stream()
+                .filter(write -> !hasReceived(write) && topics.contains(write.topic) && write.isOwed())
+                .limit(2)
+                .map(write -> name + " to receive " + write)
+                .toList();
     }
 }

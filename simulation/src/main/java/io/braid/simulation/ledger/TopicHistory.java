@@ -12,16 +12,26 @@ public final class TopicHistory {
     public final String name;
     /** The number of partitions that writers use. */
     public int partitions;
+
     private final Map<Integer, NavigableMap<Long, Write>> stored = new TreeMap<>();
     private final List<Predicate<Write>> deletable = new ArrayList<>();
 
-    TopicHistory(String name, int partitions) { this.name = name; this.partitions = partitions; }
+    TopicHistory(String name, int partitions) {
+        this.name = name;
+        this.partitions = partitions;
+    }
 
     /** Returns the records that were acknowledged or read, by offset. */
-    public NavigableMap<Long, Write> stored(int partition) { return stored.computeIfAbsent(partition, unused -> new TreeMap<>()); }
+    public NavigableMap<Long, Write> stored(int partition) {
+        return stored.computeIfAbsent(partition, unused -> new TreeMap<>());
+    }
 
     /** Lets the cluster delete records while they match. Call it before the request that permits the deletion. */
-    public void allowDeletion(Predicate<Write> matches) { deletable.add(matches); }
+    public void allowDeletion(Predicate<Write> matches) {
+        deletable.add(matches);
+    }
 
-    public boolean mayDelete(Write write) { return deletable.stream().anyMatch(matches -> matches.test(write)); }
+    public boolean mayDelete(Write write) {
+        return deletable.stream().anyMatch(matches -> matches.test(write));
+    }
 }

@@ -5,13 +5,19 @@ import java.util.function.Supplier;
 /** One record that a client sent. Its value starts with a number that identifies it. */
 public final class Write {
     /** What the writer knows about the record's transaction. A record outside a transaction counts as committed. */
-    public enum Decision { OPEN, UNKNOWN, COMMITTED, ABORTED }
+    public enum Decision {
+        OPEN,
+        UNKNOWN,
+        COMMITTED,
+        ABORTED
+    }
 
     public final int id;
     public final TopicHistory topic;
     public final int partition;
     /** Records of one writer and partition must be stored in the order of their ids. */
     public final String writer;
+
     public final String key;
     public final String value;
     public final long sentMs;
@@ -20,15 +26,27 @@ public final class Write {
     boolean rejected;
 
     Write(int id, TopicHistory topic, int partition, String writer, String key, int padding, long sentMs) {
-        this.id = id; this.topic = topic; this.partition = partition; this.writer = writer; this.key = key; this.sentMs = sentMs;
+        this.id = id;
+        this.topic = topic;
+        this.partition = partition;
+        this.writer = writer;
+        this.key = key;
+        this.sentMs = sentMs;
         value = id + ":" + "x".repeat(padding);
     }
 
     /** Returns the offset that an acknowledgment or a reader revealed, or -1. */
-    public long offset() { return offset; }
+    public long offset() {
+        return offset;
+    }
 
     /** Returns whether every reader must receive this record. */
-    public boolean isOwed() { return offset >= 0 && decision.get() == Decision.COMMITTED && !topic.mayDelete(this); }
+    public boolean isOwed() {
+        return offset >= 0 && decision.get() == Decision.COMMITTED && !topic.mayDelete(this);
+    }
 
-    @Override public String toString() { return "record " + id + " of " + writer + " at " + topic.name + "-" + partition + "@" + offset; }
+    @Override
+    public String toString() {
+        return "record " + id + " of " + writer + " at " + topic.name + "-" + partition + "@" + offset;
+    }
 }

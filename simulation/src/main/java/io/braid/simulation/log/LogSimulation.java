@@ -86,7 +86,8 @@ public final class LogSimulation {
                 timeline.nowUs() / 1000,
                 timeline.fingerprint(),
                 "bin/braid simulate --log --seed " + run.seed() + " --steps " + steps + " --trace",
-                run.tally().counts(), Map.of());
+                run.tally().counts(),
+                Map.of());
     }
 
     private void act(LogProcess process) {

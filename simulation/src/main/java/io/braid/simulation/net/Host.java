@@ -23,35 +23,56 @@ public final class Host {
     private int ports;
     private boolean up = true;
 
-    Host(Network network, InetAddress address) { this.network = network; this.address = address; }
+    Host(Network network, InetAddress address) {
+        this.network = network;
+        this.address = address;
+    }
 
     /** Returns the host of the calling process. */
     public static Host current() {
         Calls.caught(); // A killed process must not open sockets.
-        return SimProcess.current().local(LOCAL, () -> { throw new IllegalStateException("the process has no network"); });
+        return SimProcess.current().local(LOCAL, () -> {
+            throw new IllegalStateException("the process has no network");
+        });
     }
 
-    public String ip() { return address.getHostAddress(); }
+    public String ip() {
+        return address.getHostAddress();
+    }
 
-    boolean isUp() { return up; }
+    boolean isUp() {
+        return up;
+    }
 
     /** Powers the host on for a process. When the process dies, its sockets close. */
     public void attach(SimProcess process) {
         up = true;
         process.local(LOCAL, () -> this);
-        process.onKill(() -> { listeners.clear(); List.copyOf(sockets).forEach(SimSocket::release); });
+        process.onKill(() -> {
+            listeners.clear();
+            List.copyOf(sockets).forEach(SimSocket::release);
+        });
     }
 
     /** Forgets all connections without notifying their peers. */
-    public void powerOff() { up = false; List.copyOf(sockets).forEach(SimSocket::reset); }
+    public void powerOff() {
+        up = false;
+        List.copyOf(sockets).forEach(SimSocket::reset);
+    }
 
     /** Breaks about one in {@code n} connections, and loses their data in flight. */
     public void resetConnections(int n) {
-        for (SimSocket socket : List.copyOf(sockets)) { if (network.random.oneIn(n)) { socket.resetBothEnds(); } }
+        for (SimSocket socket : List.copyOf(sockets)) {
+            if (network.random.oneIn(n)) {
+                socket.resetBothEnds();
+            }
+        }
     }
 
     /** Delays each packet from or to this host by up to {@code us}. */
-    public void delay(long us) { delayUs = us; }
+    public void delay(long us) {
+        delayUs = us;
+    }
 
     InetSocketAddress bind(SocketAddress requested) {
         int port = requested == null ? 0 : ((InetSocketAddress) requested).getPort();

@@ -20,31 +20,49 @@ public final class Network {
     private final Map<InetAddress, Host> hosts = new LinkedHashMap<>();
     private final List<BiPredicate<Host, Host>> cuts = new ArrayList<>();
 
-    public Network(Timeline timeline, SeededRandom random) { this.timeline = timeline; this.random = random; }
+    public Network(Timeline timeline, SeededRandom random) {
+        this.timeline = timeline;
+        this.random = random;
+    }
 
     /** Adds a host with the next free address. */
     public Host newHost() {
         int number = hosts.size();
-        Host host = new Host(this, new InetSocketAddress("127.1." + number / 250 + "." + (number % 250 + 1), 0).getAddress());
+        Host host = new Host(
+                this, new InetSocketAddress("127.1." + number / 250 + "." + (number % 250 + 1), 0).getAddress());
         hosts.put(host.address, host);
         return host;
     }
 
     /** Drops the packets whose sender and receiver match, and returns the action that repairs the network. */
-    public Runnable cut(BiPredicate<Host, Host> dropped) { cuts.add(dropped); return () -> cuts.remove(dropped); }
+    public Runnable cut(BiPredicate<Host, Host> dropped) {
+        cuts.add(dropped);
+        return () -> cuts.remove(dropped);
+    }
 
     public boolean reaches(Host from, Host to) {
-        for (BiPredicate<Host, Host> cut : cuts) { if (from != to && cut.test(from, to)) { return false; } }
+        for (BiPredicate<Host, Host> cut : cuts) {
+            if (from != to && cut.test(from, to)) {
+                return false;
+            }
+        }
         return from.isUp() && to.isUp();
     }
 
     /** Returns the host with an address. Any other address is the caller's own. */
-    Host resolve(Host caller, InetAddress address) { return hosts.getOrDefault(address, caller); }
+    Host resolve(Host caller, InetAddress address) {
+        return hosts.getOrDefault(address, caller);
+    }
 
     /** Delivers a packet. As in TCP, the sender repeats it until it arrives or is {@code abandoned}. */
     void send(Host from, Host to, BooleanSupplier abandoned, Runnable arrival) {
-        timeline.afterUnless(random.between(50, (random.oneIn(20) ? 2_500 : 300) + from.delayUs + to.delayUs), abandoned, () -> {
-            if (reaches(from, to)) { arrival.run(); } else { timeline.after(RETRANSMIT_US, () -> send(from, to, abandoned, arrival)); }
-        });
+        timeline.afterUnless(
+                random.between(50, (random.oneIn(20) ? 2_500 : 300) + from.delayUs + to.delayUs), abandoned, () -> {
+                    if (reaches(from, to)) {
+                        arrival.run();
+                    } else {
+                        timeline.after(RETRANSMIT_US, () -> send(from, to, abandoned, arrival));
+                    }
+                });
     }
 }

@@ -22,39 +22,93 @@ final class SimListener extends ServerSocketChannel implements SimSelector.Sourc
     private InetSocketAddress local;
     private Runnable changed = () -> {};
 
-    SimListener(SelectorProvider provider, Host host) { super(provider); this.host = host; }
+    SimListener(SelectorProvider provider, Host host) {
+        super(provider);
+        this.host = host;
+    }
 
-    @Override public ServerSocketChannel bind(SocketAddress address, int unusedBacklog) throws BindException {
+    @Override
+    public ServerSocketChannel bind(SocketAddress address, int unusedBacklog) throws BindException {
         InetSocketAddress bound = host.bind(address);
-        if (host.listeners.putIfAbsent(bound.getPort(), this) != null) { throw new BindException("Address already in use"); }
+        if (host.listeners.putIfAbsent(bound.getPort(), this) != null) {
+            throw new BindException("Address already in use");
+        }
         local = bound;
         return this;
     }
 
-    void onConnection(SimSocket socket) { backlog.add(socket); changed.run(); }
+    void onConnection(SimSocket socket) {
+        backlog.add(socket);
+        changed.run();
+    }
 
-    @Override public SocketChannel accept() { return backlog.poll(); }
-    @Override public int readyOps() { return backlog.isEmpty() ? 0 : SelectionKey.OP_ACCEPT; }
-    @Override protected void implCloseSelectableChannel() { host.listeners.values().remove(this); backlog.forEach(SimSocket::release); }
+    @Override
+    public SocketChannel accept() {
+        return backlog.poll();
+    }
+
+    @Override
+    public int readyOps() {
+        return backlog.isEmpty() ? 0 : SelectionKey.OP_ACCEPT;
+    }
+
+    @Override
+    protected void implCloseSelectableChannel() {
+        host.listeners.values().remove(this);
+        backlog.forEach(SimSocket::release);
+    }
 
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-    @Override public ServerSocket socket() {
+    @Override
+    public ServerSocket socket() {
         try {
             return new ServerSocket() {
-                @Override public boolean isBound() { return local != null; }
-                @Override public SocketAddress getLocalSocketAddress() { return local; }
-                @Override public void setReuseAddress(boolean on) {}
-                @Override public void setReceiveBufferSize(int bytes) {}
+                @Override
+                public boolean isBound() {
+                    return local != null;
+                }
+
+                @Override
+                public SocketAddress getLocalSocketAddress() {
+                    return local;
+                }
+
+                @Override
+                public void setReuseAddress(boolean on) {}
+
+                @Override
+                public void setReceiveBufferSize(int bytes) {}
             };
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    @Override public void onChange(Runnable listener) { changed = listener; }
-    @Override public SocketAddress getLocalAddress() { return local; }
-    @Override public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) { return this; }
-    @Override public <T> T getOption(SocketOption<T> name) { throw new UnsupportedOperationException(name.name()); }
-    @Override public Set<SocketOption<?>> supportedOptions() { return Set.of(); }
-    @Override protected void implConfigureBlocking(boolean block) {}
+    @Override
+    public void onChange(Runnable listener) {
+        changed = listener;
+    }
+
+    @Override
+    public SocketAddress getLocalAddress() {
+        return local;
+    }
+
+    @Override
+    public <T> ServerSocketChannel setOption(SocketOption<T> name, T value) {
+        return this;
+    }
+
+    @Override
+    public <T> T getOption(SocketOption<T> name) {
+        throw new UnsupportedOperationException(name.name());
+    }
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return Set.of();
+    }
+
+    @Override
+    protected void implConfigureBlocking(boolean block) {}
 }

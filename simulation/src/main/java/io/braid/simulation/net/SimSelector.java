@@ -33,9 +33,12 @@ final class SimSelector extends AbstractSelector {
         void onChange(Runnable listener);
     }
 
-    SimSelector(SelectorProvider provider) { super(provider); }
+    SimSelector(SelectorProvider provider) {
+        super(provider);
+    }
 
-    @Override protected SelectionKey register(AbstractSelectableChannel channel, int ops, Object attachment) {
+    @Override
+    protected SelectionKey register(AbstractSelectableChannel channel, int ops, Object attachment) {
         Key key = new Key(channel);
         key.attach(attachment);
         keys.add(key);
@@ -43,31 +46,51 @@ final class SimSelector extends AbstractSelector {
         return key.interestOps(ops);
     }
 
-    @Override public Set<SelectionKey> keys() { return new LinkedHashSet<>(keys); }
-    @Override public Set<SelectionKey> selectedKeys() { return selected; }
+    @Override
+    public Set<SelectionKey> keys() {
+        return new LinkedHashSet<>(keys);
+    }
 
-    @Override public int selectNow() {
-        if (++polls > POLLS_PER_TURN) { block(0); }
+    @Override
+    public Set<SelectionKey> selectedKeys() {
+        return selected;
+    }
+
+    @Override
+    public int selectNow() {
+        if (++polls > POLLS_PER_TURN) {
+            block(0);
+        }
         woken = false;
         return collect();
     }
 
-    @Override public int select() { return select(0); }
+    @Override
+    public int select() {
+        return select(0);
+    }
 
-    @Override public int select(long ms) {
+    @Override
+    public int select(long ms) {
         if (!woken && collect() == 0 && !Thread.currentThread().isInterrupted()) {
             block(ms == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(ms));
         }
         return selectNow();
     }
 
-    @Override public Selector wakeup() {
+    @Override
+    public Selector wakeup() {
         woken = true;
-        if (waiter != null) { waiter.wake(); }
+        if (waiter != null) {
+            waiter.wake();
+        }
         return this;
     }
 
-    @Override protected void implCloseSelector() { wakeup(); }
+    @Override
+    protected void implCloseSelector() {
+        wakeup();
+    }
 
     private void block(long ns) {
         polls = 0;
@@ -86,7 +109,10 @@ final class SimSelector extends AbstractSelector {
         int count = 0;
         for (Key key : keys) {
             key.ready = key.due();
-            if (key.ready != 0) { selected.add(key); count++; }
+            if (key.ready != 0) {
+                selected.add(key);
+                count++;
+            }
         }
         return count;
     }
@@ -97,16 +123,45 @@ final class SimSelector extends AbstractSelector {
         private int interest;
         private int ready;
 
-        Key(SelectableChannel channel) { this.channel = channel; this.source = (Source) channel; }
+        Key(SelectableChannel channel) {
+            this.channel = channel;
+            this.source = (Source) channel;
+        }
 
-        int due() { return source.readyOps() & interest; }
+        int due() {
+            return source.readyOps() & interest;
+        }
 
-        void signal() { if (waiter != null && isValid() && due() != 0) { waiter.wake(); } }
+        void signal() {
+            if (waiter != null && isValid() && due() != 0) {
+                waiter.wake();
+            }
+        }
 
-        @Override public SelectableChannel channel() { return channel; }
-        @Override public Selector selector() { return SimSelector.this; }
-        @Override public int interestOps() { return interest; }
-        @Override public SelectionKey interestOps(int ops) { interest = ops; return this; }
-        @Override public int readyOps() { return ready; }
+        @Override
+        public SelectableChannel channel() {
+            return channel;
+        }
+
+        @Override
+        public Selector selector() {
+            return SimSelector.this;
+        }
+
+        @Override
+        public int interestOps() {
+            return interest;
+        }
+
+        @Override
+        public SelectionKey interestOps(int ops) {
+            interest = ops;
+            return this;
+        }
+
+        @Override
+        public int readyOps() {
+            return ready;
+        }
     }
 }

@@ -24,6 +24,7 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
     private final int windowBytes;
     /** The pieces on their way to the peer. An empty piece ends the stream. */
     private final Deque<ByteBuffer> sent = new ArrayDeque<>();
+
     private final Deque<ByteBuffer> received = new ArrayDeque<>();
     private final Socket view = new SocketView(this);
     private Runnable changed = () -> {};
@@ -46,11 +47,18 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
         host.sockets.add(this);
     }
 
-    @Override public SocketChannel bind(SocketAddress address) { local = host.bind(address); return this; }
+    @Override
+    public SocketChannel bind(SocketAddress address) {
+        local = host.bind(address);
+        return this;
+    }
 
-    @Override public boolean connect(SocketAddress address) {
+    @Override
+    public boolean connect(SocketAddress address) {
         remote = (InetSocketAddress) address;
-        if (remote.isUnresolved()) { throw new UnresolvedAddressException(); }
+        if (remote.isUnresolved()) {
+            throw new UnresolvedAddressException();
+        }
         bind(local);
         Host target = network.resolve(host, remote.getAddress());
         network.send(host, target, () -> released || broken, () -> {
@@ -63,32 +71,52 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
                 peer.connected = true;
                 listener.onConnection(peer);
             }
-            network.send(target, host, () -> released, () -> { answered = true; changed.run(); });
+            network.send(target, host, () -> released, () -> {
+                answered = true;
+                changed.run();
+            });
         });
         return false;
     }
 
-    @Override public boolean finishConnect() throws ConnectException {
-        if (broken || (answered && peer == null)) { throw new ConnectException(broken ? "Connection timed out" : "Connection refused"); }
+    @Override
+    public boolean finishConnect() throws ConnectException {
+        if (broken || (answered && peer == null)) {
+            throw new ConnectException(broken ? "Connection timed out" : "Connection refused");
+        }
         connected |= answered;
         return connected;
     }
 
-    @Override public int readyOps() {
-        if (!connected) { return answered || broken ? SelectionKey.OP_CONNECT : 0; }
-        return (broken || !received.isEmpty() ? SelectionKey.OP_READ : 0) | (broken || unreadByPeer < windowBytes ? SelectionKey.OP_WRITE : 0);
+    @Override
+    public int readyOps() {
+        if (!connected) {
+            return answered || broken ? SelectionKey.OP_CONNECT : 0;
+        }
+        return (broken || !received.isEmpty() ? SelectionKey.OP_READ : 0)
+                | (broken || unreadByPeer < windowBytes ? SelectionKey.OP_WRITE : 0);
     }
 
-    @Override public int read(ByteBuffer into) throws IOException { return (int) read(new ByteBuffer[] {into}, 0, 1); }
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+        return (int) read(new ByteBuffer[] {into}, 0, 1);
+    }
 
-    @Override public long read(ByteBuffer[] buffers, int offset, int length) throws IOException {
+    @Override
+    public long read(ByteBuffer[] buffers, int offset, int length) throws IOException {
         requireUsable();
-        if (inputShutdown || (!received.isEmpty() && !received.peek().hasRemaining())) { return -1; }
+        if (inputShutdown || (!received.isEmpty() && !received.peek().hasRemaining())) {
+            return -1;
+        }
         int total = 0;
         for (int i = offset; i < offset + length; i++) {
-            while (buffers[i].hasRemaining() && !received.isEmpty() && received.peek().hasRemaining()) {
+            while (buffers[i].hasRemaining()
+                    && !received.isEmpty()
+                    && received.peek().hasRemaining()) {
                 total += copy(received.peek(), buffers[i]);
-                if (!received.peek().hasRemaining()) { received.remove(); }
+                if (!received.peek().hasRemaining()) {
+                    received.remove();
+                }
             }
         }
         peer.unreadByPeer -= total;
@@ -96,20 +124,32 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
         return total;
     }
 
-    @Override public int write(ByteBuffer from) throws IOException { return (int) write(new ByteBuffer[] {from}, 0, 1); }
+    @Override
+    public int write(ByteBuffer from) throws IOException {
+        return (int) write(new ByteBuffer[] {from}, 0, 1);
+    }
 
-    @Override public long write(ByteBuffer[] buffers, int offset, int length) throws IOException {
+    @Override
+    public long write(ByteBuffer[] buffers, int offset, int length) throws IOException {
         requireUsable();
         long offered = 0;
-        for (int i = offset; i < offset + length; i++) { offered += buffers[i].remaining(); }
+        for (int i = offset; i < offset + length; i++) {
+            offered += buffers[i].remaining();
+        }
         int bytes = (int) Math.min(offered, windowBytes - unreadByPeer);
-        if (bytes == 0) { return 0; }
+        if (bytes == 0) {
+            return 0;
+        }
         ByteBuffer data = ByteBuffer.allocate(bytes);
-        for (int i = offset; i < offset + length; i++) { copy(buffers[i], data); }
+        for (int i = offset; i < offset + length; i++) {
+            copy(buffers[i], data);
+        }
         unreadByPeer += bytes;
         network.timeline.mix(bytes);
         int split = network.random.oneIn(20) ? network.random.below(bytes) : 0;
-        if (split > 0) { send(data.slice(0, split)); }
+        if (split > 0) {
+            send(data.slice(0, split));
+        }
         send(data.slice(split, bytes - split));
         return bytes;
     }
@@ -137,13 +177,25 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
     }
 
     private void requireUsable() throws IOException {
-        if (released) { throw new ClosedChannelException(); }
-        if (broken) { throw new SocketException("Connection reset"); }
+        if (released) {
+            throw new ClosedChannelException();
+        }
+        if (broken) {
+            throw new SocketException("Connection reset");
+        }
     }
 
-    void reset() { broken = true; changed.run(); }
+    void reset() {
+        broken = true;
+        changed.run();
+    }
 
-    void resetBothEnds() { if (peer != null) { reset(); onArrival(null); } }
+    void resetBothEnds() {
+        if (peer != null) {
+            reset();
+            onArrival(null);
+        }
+    }
 
     /** Closes this end, as the operating system does for a dead process. */
     void release() {
@@ -156,23 +208,71 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
         }
     }
 
-    @Override public SocketChannel shutdownOutput() {
-        if (!outputShutdown && peer != null) { send(ByteBuffer.allocate(0)); }
+    @Override
+    public SocketChannel shutdownOutput() {
+        if (!outputShutdown && peer != null) {
+            send(ByteBuffer.allocate(0));
+        }
         outputShutdown = true;
         return this;
     }
 
-    @Override public SocketChannel shutdownInput() { inputShutdown = true; return this; }
-    @Override protected void implCloseSelectableChannel() { release(); }
-    @Override public Socket socket() { return view; }
-    @Override public boolean isConnected() { return connected && !released; }
-    @Override public boolean isConnectionPending() { return remote != null && !connected && !released; }
-    @Override public SocketAddress getRemoteAddress() { return remote; }
+    @Override
+    public SocketChannel shutdownInput() {
+        inputShutdown = true;
+        return this;
+    }
 
-    @Override public void onChange(Runnable listener) { changed = listener; }
-    @Override public SocketAddress getLocalAddress() { return local; }
-    @Override public <T> SocketChannel setOption(SocketOption<T> name, T value) { return this; }
-    @Override public <T> T getOption(SocketOption<T> name) { throw new UnsupportedOperationException(name.name()); }
-    @Override public Set<SocketOption<?>> supportedOptions() { return Set.of(); }
-    @Override protected void implConfigureBlocking(boolean block) {}
+    @Override
+    protected void implCloseSelectableChannel() {
+        release();
+    }
+
+    @Override
+    public Socket socket() {
+        return view;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return connected && !released;
+    }
+
+    @Override
+    public boolean isConnectionPending() {
+        return remote != null && !connected && !released;
+    }
+
+    @Override
+    public SocketAddress getRemoteAddress() {
+        return remote;
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        changed = listener;
+    }
+
+    @Override
+    public SocketAddress getLocalAddress() {
+        return local;
+    }
+
+    @Override
+    public <T> SocketChannel setOption(SocketOption<T> name, T value) {
+        return this;
+    }
+
+    @Override
+    public <T> T getOption(SocketOption<T> name) {
+        throw new UnsupportedOperationException(name.name());
+    }
+
+    @Override
+    public Set<SocketOption<?>> supportedOptions() {
+        return Set.of();
+    }
+
+    @Override
+    protected void implConfigureBlocking(boolean block) {}
 }

@@ -58,7 +58,8 @@ public final class ModelGroup implements RaftMember.Factory {
 
     private record Pending(RaftEntry entry, long commitAtNs) {}
 
-    private final RandomGenerator random; private final LongSupplier clockNs;
+    private final RandomGenerator random;
+    private final LongSupplier clockNs;
     private final BiPredicate<Integer, Integer> reaches;
     private final Map<Integer, MemberState> members = new TreeMap<>();
     private final NavigableMap<Long, RaftEntry> committed = new TreeMap<>();
@@ -82,7 +83,8 @@ public final class ModelGroup implements RaftMember.Factory {
      * @param reaches whether messages from the first node id arrive at the second; false while either node is dead
      */
     public ModelGroup(RandomGenerator random, LongSupplier clockNs, BiPredicate<Integer, Integer> reaches) {
-        this.random = random; this.clockNs = clockNs;
+        this.random = random;
+        this.clockNs = clockNs;
         this.reaches = reaches;
     }
 
@@ -378,5 +380,7 @@ public final class ModelGroup implements RaftMember.Factory {
         return random.nextInt(count) == 0;
     }
 
-long nowNs() { return clockNs.getAsLong(); }
+    long nowNs() {
+        return clockNs.getAsLong();
+    }
 }

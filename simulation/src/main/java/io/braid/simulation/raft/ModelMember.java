@@ -48,7 +48,8 @@ final class ModelMember implements RaftMember {
 
     private ModelMember(ModelGroup group, QuorumConfig config, MetadataReplica replica, MetadataSpace space)
             throws IOException {
-        this.group = group; this.spaceCheckedNs = group.nowNs();
+        this.group = group;
+        this.spaceCheckedNs = group.nowNs();
         this.replica = replica;
         this.space = space;
         Thread thread = new Thread(this::run, "braid-raft-" + config.self().nodeId());

@@ -30,9 +30,14 @@ public final class RecordWorkload implements Workload {
     private final List<SimProcess> producers = new ArrayList<>();
     private final List<Reader> readers = new ArrayList<>();
 
-    public RecordWorkload(Cluster cluster) { this.cluster = cluster; world = cluster.world; ledger = cluster.ledger; }
+    public RecordWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        ledger = cluster.ledger;
+    }
 
-    @Override public void start() throws Exception {
+    @Override
+    public void start() throws Exception {
         cluster.createSharedTopic("app.main", 6, Map.of());
         producers.add(world.spawn("producer", () -> produce("producer")));
         startConsumer("consumer");
@@ -40,17 +45,28 @@ public final class RecordWorkload implements Workload {
 
     private void produce(String name) throws InterruptedException {
         SeededRandom random = world.random(name);
-        try (Producer<String, String> producer = Producer.builder(cluster.bootstrap(), Serializer.string(), Serializer.string()).build()) {
+        try (Producer<String, String> producer = Producer.builder(
+                        cluster.bootstrap(), Serializer.string(), Serializer.string())
+                .build()) {
             while (world.isWriting()) {
                 for (long left = random.between(1, 8); left > 0; left--) {
                     Write write = ledger.newWrite(name, random);
-                    producer.send(new ProducerRecord<>(write.topic.name, OptionalInt.of(write.partition), OptionalLong.empty(), write.key, write.value, List.of()), (stored, failure) -> {
-                        world.check(failure == null, "every record is acknowledged", () -> write + ": " + failure);
-                        if (failure == null) {
-                            world.tally.count("records acknowledged");
-                            ledger.onStored(write, stored.offset());
-                        }
-                    });
+                    producer.send(
+                            new ProducerRecord<>(
+                                    write.topic.name,
+                                    OptionalInt.of(write.partition),
+                                    OptionalLong.empty(),
+                                    write.key,
+                                    write.value,
+                                    List.of()),
+                            (stored, failure) -> {
+                                world.check(
+                                        failure == null, "every record is acknowledged", () -> write + ": " + failure);
+                                if (failure == null) {
+                                    world.tally.count("records acknowledged");
+                                    ledger.onStored(write, stored.offset());
+                                }
+                            });
                 }
                 Thread.sleep(random.between(1, 200));
             }
@@ -61,21 +77,36 @@ public final class RecordWorkload implements Workload {
     private void startConsumer(String name) {
         Reader reader = new Reader(ledger, name, true);
         readers.add(reader);
-        Map<String, Object> settings = cluster.clientSettings("auto.offset.reset", "earliest", "isolation.level", "read_committed");
+        Map<String, Object> settings =
+                cluster.clientSettings("auto.offset.reset", "earliest", "isolation.level", "read_committed");
         world.spawn(name, () -> {
-            KafkaConsumer<String, String> consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+            KafkaConsumer<String, String> consumer =
+                    new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
             while (true) {
-                List<TopicPartition> all = ledger.shared().stream().flatMap(topic -> IntStream.range(0, topic.partitions).mapToObj(index -> new TopicPartition(topic.name, index))).toList();
-                if (all.size() != consumer.assignment().size()) { consumer.assign(all); }
-                consumer.poll(Duration.ofSeconds(1)).forEach(record -> reader.onRecord(record.topic(), record.partition(), record.offset(), record.value()));
+                List<TopicPartition> all = ledger.shared().stream()
+                        .flatMap(topic -> IntStream.range(0, topic.partitions)
+                                .mapToObj(index -> new TopicPartition(topic.name, index)))
+                        .toList();
+                if (all.size() != consumer.assignment().size()) {
+                    consumer.assign(all);
+                }
+                consumer.poll(Duration.ofSeconds(1))
+                        .forEach(record ->
+                                reader.onRecord(record.topic(), record.partition(), record.offset(), record.value()));
             }
         });
     }
 
-    @Override public void drain() throws Exception { world.await("the producers", () -> producers.stream().noneMatch(SimProcess::isAlive)); }
+    @Override
+    public void drain() throws Exception {
+        world.await("the producers", () -> producers.stream().noneMatch(SimProcess::isAlive));
+    }
 
-    @Override public void verify() throws Exception {
+    @Override
+    public void verify() throws Exception {
         startConsumer("late-consumer");
-        world.awaitNone(() -> readers.stream().flatMap(reader -> reader.missing(ledger.shared()).stream()).toList());
+        world.awaitNone(() -> readers.stream()
+                .flatMap(reader -> reader.missing(ledger.shared()).stream())
+                .toList());
     }
 }

@@ -15,6 +15,10 @@ public final class Bugs {
 
     /** Returns a bug by name, or throws IllegalArgumentException. */
     public static Bug named(String name) {
-        return all().stream().filter(bug -> bug.name().equals(name)).findFirst().orElseThrow(() -> new IllegalArgumentException("unknown bug '" + name + "'; use --bug list to see the names"));
+        return all().stream()
+                .filter(bug -> bug.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("unknown bug '" + name + "'; use --bug list to see the names"));
     }
 }

@@ -12,8 +12,12 @@ public enum Feature {
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
     final Function<Cluster, Workload> workload;
 
-    Feature(Function<Cluster, Workload> workload) { this.workload = workload; }
+    Feature(Function<Cluster, Workload> workload) {
+        this.workload = workload;
+    }
 
     /** Returns the name on the command line. */
-    public String option() { return name().toLowerCase(Locale.ROOT).replace('_', '-'); }
+    public String option() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
 }

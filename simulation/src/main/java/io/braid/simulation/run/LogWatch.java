@@ -18,12 +18,23 @@ import org.slf4j.LoggerFactory;
 
 /** Copies the log of every process to the trace, and fails the run if a process logs an exception that only a bug explains. */
 final class LogWatch extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    private static final List<Class<?>> DEFECTS = List.of(Violation.class, Error.class, NullPointerException.class, IndexOutOfBoundsException.class, ClassCastException.class,
-            ArithmeticException.class, NoSuchElementException.class, UnsupportedOperationException.class, ConcurrentModificationException.class, IllegalReferenceCountException.class);
+    private static final List<Class<?>> DEFECTS = List.of(
+            Violation.class,
+            Error.class,
+            NullPointerException.class,
+            IndexOutOfBoundsException.class,
+            ClassCastException.class,
+            ArithmeticException.class,
+            NoSuchElementException.class,
+            UnsupportedOperationException.class,
+            ConcurrentModificationException.class,
+            IllegalReferenceCountException.class);
 
     private final World world;
 
-    private LogWatch(World world) { this.world = world; }
+    private LogWatch(World world) {
+        this.world = world;
+    }
 
     static void install(World world, boolean tracing) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -35,16 +46,26 @@ final class LogWatch extends UnsynchronizedAppenderBase<ILoggingEvent> {
         root.addAppender(watch);
         if (tracing) {
             context.getLogger("io.braid").setLevel(Level.INFO);
-            Optional.ofNullable(System.getProperty("braid.simulation.debug")).ifPresent(name -> context.getLogger(name).setLevel(Level.DEBUG));
+            Optional.ofNullable(System.getProperty("braid.simulation.debug"))
+                    .ifPresent(name -> context.getLogger(name).setLevel(Level.DEBUG));
         }
     }
 
-    @Override protected void append(ILoggingEvent event) {
-        if (!SimProcess.isCallerAlive()) { return; }
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (!SimProcess.isCallerAlive()) {
+            return;
+        }
         Throwable thrown = event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy.getThrowable() : null;
         world.log(event.getLevel() + " " + event.getFormattedMessage() + (thrown == null ? "" : ": " + thrown));
-        for (Throwable cause = thrown; cause != null && event.getLevel().isGreaterOrEqual(Level.WARN); cause = cause.getCause()) {
-            for (Class<?> defect : DEFECTS) { if (defect.isInstance(cause)) { world.kernel.fail(cause); } }
+        for (Throwable cause = thrown;
+                cause != null && event.getLevel().isGreaterOrEqual(Level.WARN);
+                cause = cause.getCause()) {
+            for (Class<?> defect : DEFECTS) {
+                if (defect.isInstance(cause)) {
+                    world.kernel.fail(cause);
+                }
+            }
         }
     }
 }

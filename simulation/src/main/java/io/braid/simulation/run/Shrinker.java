@@ -16,14 +16,20 @@ public final class Shrinker {
     private Outcome failure;
     private int runsLeft;
 
-    private Shrinker(Function<Plan, Outcome> simulator, Plan plan, Outcome failure, int runs) { this.simulator = simulator; this.plan = plan; this.failure = failure; runsLeft = runs; }
+    private Shrinker(Function<Plan, Outcome> simulator, Plan plan, Outcome failure, int runs) {
+        this.simulator = simulator;
+        this.plan = plan;
+        this.failure = failure;
+        runsLeft = runs;
+    }
 
     /** Returns the shortest failure that it finds within a number of runs. */
     public static Outcome shrink(Function<Plan, Outcome> simulator, Plan plan, Outcome failure, int runs) {
         Shrinker search = new Shrinker(simulator, plan, failure, runs);
         search.omit(plan.features(), Plan::withFeatures);
         search.omit(List.copyOf(search.failure.actions().keySet()), Plan::withOnly);
-        int lastMs = search.failure.actions().keySet().stream().max(Integer::compare).orElse(0);
+        int lastMs =
+                search.failure.actions().keySet().stream().max(Integer::compare).orElse(0);
         search.stillFails(search.plan.withSteps(lastMs / Plan.STEP_MS + 1));
         return search.failure;
     }
@@ -35,16 +41,26 @@ public final class Shrinker {
             for (int from = 0; from < kept.size(); ) {
                 List<T> fewer = new ArrayList<>(kept);
                 fewer.subList(from, Math.min(from + size, kept.size())).clear();
-                if (stillFails(keeping.apply(plan, fewer))) { kept = fewer; } else { from += size; }
+                if (stillFails(keeping.apply(plan, fewer))) {
+                    kept = fewer;
+                } else {
+                    from += size;
+                }
             }
         }
     }
 
     private boolean stillFails(Plan candidate) {
-        if (runsLeft-- <= 0) { return false; }
+        if (runsLeft-- <= 0) {
+            return false;
+        }
         Outcome outcome = simulator.apply(candidate);
-        boolean same = outcome.violation() != null && outcome.violation().invariant().equals(failure.violation().invariant());
-        if (same) { plan = candidate; failure = outcome; }
+        boolean same = outcome.violation() != null
+                && outcome.violation().invariant().equals(failure.violation().invariant());
+        if (same) {
+            plan = candidate;
+            failure = outcome;
+        }
         return same;
     }
 }

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 final class Simulation {
     /** The mean time between two occurrences of an action of weight 1. */
     private static final long ACTION_INTERVAL_MS = 200_000;
+
     private static final long HEALED_WRITING_MS = 1_000;
 
     private final Plan plan;
@@ -34,7 +35,8 @@ final class Simulation {
 
     Simulation(Plan plan, Consumer<String> trace) {
         this.plan = plan;
-        world = new World(plan.seed(), plan.features().stream().map(Feature::option).collect(Collectors.toSet()), trace);
+        world = new World(
+                plan.seed(), plan.features().stream().map(Feature::option).collect(Collectors.toSet()), trace);
         LogWatch.install(world, trace != null);
     }
 
@@ -46,10 +48,20 @@ final class Simulation {
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.registerAppInfo", null);
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.unregisterAppInfo", null);
         Violation violation = world.kernel.run(world.newProcess("operator"), this::phases);
-        return new Outcome(plan.seed(), violation, world.timeline.steps(), world.nowMs(), world.kernel.fingerprint(), plan.replay(), world.tally.counts(), started);
+        return new Outcome(
+                plan.seed(),
+                violation,
+                world.timeline.steps(),
+                world.nowMs(),
+                world.kernel.fingerprint(),
+                plan.replay(),
+                world.tally.counts(),
+                started);
     }
 
-    boolean hasEnded() { return world.kernel.hasEnded(); }
+    boolean hasEnded() {
+        return world.kernel.hasEnded();
+    }
 
     private void phases() throws Exception {
         Cluster cluster = new Cluster(world, "node", (int) world.random("size").between(3, 4));
@@ -57,15 +69,23 @@ final class Simulation {
         List<Workload> workloads = new ArrayList<>(List.of(new MachineFaults(cluster), new RecordWorkload(cluster)));
         plan.features().forEach(feature -> workloads.add(feature.workload.apply(cluster)));
         cluster.start();
-        for (Workload workload : workloads) { workload.start(); }
+        for (Workload workload : workloads) {
+            workload.start();
+        }
         act(workloads.stream().flatMap(workload -> workload.actions().stream()).toList());
         world.log("the faults end");
-        for (Workload workload : workloads) { workload.heal(); }
+        for (Workload workload : workloads) {
+            workload.heal();
+        }
         Thread.sleep(HEALED_WRITING_MS);
         world.stopWriting();
-        for (Workload workload : workloads) { workload.drain(); }
+        for (Workload workload : workloads) {
+            workload.drain();
+        }
         world.log("the writers have stopped");
-        for (Workload workload : workloads) { workload.verify(); }
+        for (Workload workload : workloads) {
+            workload.verify();
+        }
     }
 
     /** Runs the actions. Each kind has its own schedule, so omitting a feature or an action does not move the others. */
@@ -75,7 +95,9 @@ final class Simulation {
         for (Action action : actions) {
             SeededRandom random = world.random("action " + action.name());
             double meanMs = (double) ACTION_INTERVAL_MS / action.weight();
-            for (double atMs = 1 + meanMs * random.nextExponential(); atMs < lengthMs; atMs += meanMs * random.nextExponential()) {
+            for (double atMs = 1 + meanMs * random.nextExponential();
+                    atMs < lengthMs;
+                    atMs += meanMs * random.nextExponential()) {
                 schedule.add(new Occurrence((int) atMs, action, random.split()));
             }
         }
@@ -88,7 +110,10 @@ final class Simulation {
             world.log("action " + next.atMs + ": " + name);
             started.merge(next.atMs, name, (first, second) -> first + ", " + second);
             running.add(name);
-            SimProcess.current().start(name, () -> { next.action.body().run(next.random); running.remove(name); });
+            SimProcess.current().start(name, () -> {
+                next.action.body().run(next.random);
+                running.remove(name);
+            });
         }
         Thread.sleep(Math.max(0, startMs + lengthMs - world.nowMs()));
         world.awaitNone(() -> running);

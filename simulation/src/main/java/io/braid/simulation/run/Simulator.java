@@ -27,51 +27,93 @@ public final class Simulator implements AutoCloseable {
     private static final int RUNS_PER_JVM = 200;
 
     private static final List<String> OPTIONS = List.of(
-            "-ea:io.braid...", "-Xmx2g", "-Xmn256m", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-XX:-OmitStackTraceInFastThrow",
+            "-ea:io.braid...",
+            "-Xmx2g",
+            "-Xmn256m",
+            "-XX:+UseSerialGC",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:-OmitStackTraceInFastThrow",
             // The standard output carries the responses.
-            "-Xlog:disable", "-XX:-PrintWarnings", "-XX:+DisplayVMOutputToStderr",
+            "-Xlog:disable",
+            "-XX:-PrintWarnings",
+            "-XX:+DisplayVMOutputToStderr",
             // Equal identity hash codes give hash tables the same order in every JVM.
-            "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2",
-            "-XX:ActiveProcessorCount=2", "--enable-native-access=ALL-UNNAMED", "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:MaxDirectMemorySize=2g",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:hashCode=2",
+            "-XX:ActiveProcessorCount=2",
+            "--enable-native-access=ALL-UNNAMED",
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
+            "-XX:MaxDirectMemorySize=2g",
             "-Djava.nio.channels.spi.SelectorProvider=" + SimTransport.class.getName(),
             "-Djdk.net.hosts.file=/dev/null",
-            "-Dio.netty.processId=1", "-Dio.netty.machineId=00:00:00:00:00:01", "-Dio.netty.leakDetection.level=disabled", "-Dio.netty.jfr.enabled=false",
-            "-Dio.netty.allocator.type=pooled", "-Dio.netty.allocator.smallCacheSize=0", "-Dio.netty.allocator.normalCacheSize=0", "-Dio.netty.recycler.maxCapacityPerThread=0");
+            "-Dio.netty.processId=1",
+            "-Dio.netty.machineId=00:00:00:00:00:01",
+            "-Dio.netty.leakDetection.level=disabled",
+            "-Dio.netty.jfr.enabled=false",
+            "-Dio.netty.allocator.type=pooled",
+            "-Dio.netty.allocator.smallCacheSize=0",
+            "-Dio.netty.allocator.normalCacheSize=0",
+            "-Dio.netty.recycler.maxCapacityPerThread=0");
 
     private Process worker;
     private ObjectOutputStream requests;
     private ObjectInputStream responses;
     private int runs;
 
-    public Outcome run(Plan plan) { return run(plan, null); }
+    public Outcome run(Plan plan) {
+        return run(plan, null);
+    }
 
     /** Runs a plan, and passes its trace to {@code trace} unless that is null. */
     public Outcome run(Plan plan, Consumer<String> trace) {
         try {
-            if (worker == null) { start(); }
+            if (worker == null) {
+                start();
+            }
             requests.writeObject(plan);
             requests.writeBoolean(trace != null);
             requests.flush();
             Object response = responses.readObject();
-            for (; response instanceof String line; response = responses.readObject()) { trace.accept(line); }
+            for (; response instanceof String line; response = responses.readObject()) {
+                trace.accept(line);
+            }
             boolean reusable = (Boolean) responses.readObject();
-            if (!reusable || ++runs % RUNS_PER_JVM == 0) { close(); }
+            if (!reusable || ++runs % RUNS_PER_JVM == 0) {
+                close();
+            }
             return (Outcome) response;
         } catch (IOException | ClassNotFoundException e) {
             close();
-            return new Outcome(plan.seed(), new Violation("the simulation's JVM survives", e.toString()), 0, 0, 0, plan.replay(), Map.of(), Map.of());
+            return new Outcome(
+                    plan.seed(),
+                    new Violation("the simulation's JVM survives", e.toString()),
+                    0,
+                    0,
+                    0,
+                    plan.replay(),
+                    Map.of(),
+                    Map.of());
         }
     }
 
     private void start() throws IOException {
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(OPTIONS);
         // Other agents, such as JaCoCo, must see the classes first.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*")).forEach(command::add);
+                .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*"))
+                .forEach(command::add);
         Path agent = writeAgent();
-        command.addAll(List.of("-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", System.getProperty("java.class.path"), Worker.class.getName()));
-        worker = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        command.addAll(List.of(
+                "-Xbootclasspath/a:" + agent,
+                "-javaagent:" + agent,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Worker.class.getName()));
+        worker = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         requests = new ObjectOutputStream(worker.getOutputStream());
         responses = new ObjectInputStream(worker.getInputStream());
     }
@@ -81,18 +123,24 @@ public final class Simulator implements AutoCloseable {
         Path jar = Files.createTempFile("braid-simulation", ".jar");
         jar.toFile().deleteOnExit();
         Manifest manifest = new Manifest();
-        Map.of("Manifest-Version", "1.0", "Premain-Class", Agent.class.getName(), "Can-Retransform-Classes", "true").forEach(manifest.getMainAttributes()::putValue);
-        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest); InputStream hooks = Hooks.class.getResourceAsStream("Hooks.class")) {
+        Map.of("Manifest-Version", "1.0", "Premain-Class", Agent.class.getName(), "Can-Retransform-Classes", "true")
+                .forEach(manifest.getMainAttributes()::putValue);
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
+                InputStream hooks = Hooks.class.getResourceAsStream("Hooks.class")) {
             out.putNextEntry(new JarEntry(Hooks.class.getName().replace('.', '/') + ".class"));
             hooks.transferTo(out);
         }
         return jar;
     }
 
-    @Override public void close() {
+    @Override
+    public void close() {
         if (worker != null) {
             worker.toHandle().destroy();
-            worker.onExit().completeOnTimeout(worker, 30, TimeUnit.SECONDS).join().destroyForcibly();
+            worker.onExit()
+                    .completeOnTimeout(worker, 30, TimeUnit.SECONDS)
+                    .join()
+                    .destroyForcibly();
             worker = null;
         }
     }

@@ -13,7 +13,9 @@ public final class Worker {
         ObjectOutputStream out = new ObjectOutputStream(System.out);
         out.flush();
         System.setOut(System.err);
-        ProcessHandle.current().parent().ifPresent(parent -> { var unusedExit = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)); });
+        ProcessHandle.current().parent().ifPresent(parent -> {
+            var unusedExit = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
+        });
         try (ObjectInputStream in = new ObjectInputStream(System.in)) {
             while (in.readObject() instanceof Plan plan) {
                 Simulation simulation = new Simulation(plan, in.readBoolean() ? line -> send(out, line) : null);
