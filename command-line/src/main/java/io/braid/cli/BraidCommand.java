@@ -5,6 +5,7 @@ import io.braid.cli.backup.BackupCommand;
 import io.braid.cli.backup.RestoreCommand;
 import io.braid.cli.brokers.BrokersCommand;
 import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.FailedCommand;
 import io.braid.cli.console.OutputClosedException;
@@ -125,7 +126,7 @@ final class BraidCommand {
             out.flush();
             return code;
         });
-        withHelp(line);
+        prepare(console, line);
         line.getCommandSpec()
                 .addOption(CommandLine.Model.OptionSpec.builder(VERSION_OPTIONS.toArray(String[]::new))
                         .description("Print the version, like the version command.")
@@ -137,29 +138,29 @@ final class BraidCommand {
     private static Map<String, Supplier<Object>> subcommands(Console console, NodeLauncher launcher) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(console, launcher));
-        commands.put("topics", () -> TopicsCommand.line(console));
-        commands.put("groups", () -> GroupsCommand.line(console));
-        commands.put("queues", () -> QueuesCommand.line(console));
-        commands.put("transactions", () -> TransactionsCommand.line(console));
-        commands.put("users", () -> UsersCommand.line(console));
-        commands.put("acls", () -> AclsCommand.line(console));
-        commands.put("quotas", () -> QuotasCommand.line(console));
-        commands.put("rules", () -> RulesCommand.line(console));
-        commands.put("mirror", () -> MirrorCommand.line(console));
-        commands.put("backup", () -> BackupCommand.line(console));
-        commands.put("restore", () -> new RestoreCommand(console));
-        commands.put("produce", () -> new ProduceCommand(console));
-        commands.put("consume", () -> new ConsumeCommand(console));
-        commands.put("health", () -> new HealthCommand(console));
-        commands.put("balancer", () -> new CommandLine(new BalancerCommand(console)));
-        commands.put("storage", () -> StorageCommand.line(console));
-        commands.put("shards", () -> ShardsCommand.line(console));
-        commands.put("brokers", () -> BrokersCommand.line(console));
-        commands.put("quorum", () -> QuorumCommand.line(console));
-        commands.put("features", () -> FeaturesCommand.line(console));
-        commands.put("log", () -> LogCommand.line(console));
+        commands.put("topics", () -> TopicsCommand.class);
+        commands.put("groups", () -> GroupsCommand.class);
+        commands.put("queues", () -> QueuesCommand.class);
+        commands.put("transactions", () -> TransactionsCommand.class);
+        commands.put("users", () -> UsersCommand.class);
+        commands.put("acls", () -> AclsCommand.class);
+        commands.put("quotas", () -> QuotasCommand.class);
+        commands.put("rules", () -> RulesCommand.class);
+        commands.put("mirror", () -> MirrorCommand.class);
+        commands.put("backup", () -> BackupCommand.class);
+        commands.put("restore", RestoreCommand::new);
+        commands.put("produce", ProduceCommand::new);
+        commands.put("consume", ConsumeCommand::new);
+        commands.put("health", HealthCommand::new);
+        commands.put("balancer", BalancerCommand::new);
+        commands.put("storage", () -> StorageCommand.class);
+        commands.put("shards", () -> ShardsCommand.class);
+        commands.put("brokers", () -> BrokersCommand.class);
+        commands.put("quorum", () -> QuorumCommand.class);
+        commands.put("features", () -> FeaturesCommand.class);
+        commands.put("log", () -> LogCommand.class);
         commands.put("secure", () -> new SecureCommand(console));
-        commands.put("profiles", () -> ProfilesCommand.line(console));
+        commands.put("profiles", () -> ProfilesCommand.class);
         commands.put("completion", CompletionCommand::new);
         commands.put("help", HelpCommand::new);
         commands.put("version", () -> new VersionCommand(console));
@@ -169,14 +170,19 @@ final class BraidCommand {
         return commands;
     }
 
-    private static void withHelp(CommandLine line) {
+    /** Gives each command its console and its help option. */
+    private static void prepare(Console console, CommandLine line) {
+        Object command = line.getCommand();
+        if (command instanceof ConsoleCommand runnable) {
+            runnable.attach(console, line);
+        }
         line.getCommandSpec().mixinStandardHelpOptions(false);
         line.getCommandSpec()
                 .addOption(CommandLine.Model.OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
                         .description("Show this help.")
                         .build());
-        line.getSubcommands().values().forEach(BraidCommand::withHelp);
+        line.getSubcommands().values().forEach(subcommand -> prepare(console, subcommand));
     }
 
     private static int onWrongUsage(Console console, CommandLine.ParameterException e) {

@@ -2,12 +2,11 @@ package io.braid.cli;
 
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,10 +27,9 @@ final class VersionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Properties build = build();
-        Map<String, Object> version = new LinkedHashMap<>();
-        version.put("braid", build.getProperty("version"));
-        version.put("kafka-clients", build.getProperty("kafka-clients"));
-        version.put("java", Runtime.version().toString());
+        Fields version = Fields.of("braid", build.getProperty("version"))
+                .with("kafka-clients", build.getProperty("kafka-clients"))
+                .with("java", Runtime.version().toString());
         if (json) {
             console.line(Json.of(version));
         } else {

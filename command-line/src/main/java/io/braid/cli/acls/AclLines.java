@@ -1,12 +1,11 @@
 package io.braid.cli.acls;
 
 import io.braid.cli.console.Console;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 
@@ -42,14 +41,13 @@ final class AclLines {
     }
 
     private static String json(AclBinding acl) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("principal", acl.entry().principal());
-        line.put("permission", word(acl.entry().permissionType()));
-        line.put("operation", word(acl.entry().operation()));
-        line.put("resource", word(acl.pattern().resourceType()));
-        line.put("name", acl.pattern().name());
-        line.put("pattern", word(acl.pattern().patternType()));
-        line.put("host", acl.entry().host());
+        Fields line = Fields.of("principal", acl.entry().principal())
+                .with("permission", word(acl.entry().permissionType()))
+                .with("operation", word(acl.entry().operation()))
+                .with("resource", word(acl.pattern().resourceType()))
+                .with("name", acl.pattern().name())
+                .with("pattern", word(acl.pattern().patternType()))
+                .with("host", acl.entry().host());
         return Json.of(line);
     }
 

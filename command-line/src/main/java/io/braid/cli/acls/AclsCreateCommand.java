@@ -1,13 +1,9 @@
 package io.braid.cli.acls;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -21,9 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = "Allow or deny operations for a principal. Creates one ACL for each combination of operation,"
-                + " resource and host.",
-        sortOptions = false)
-final class AclsCreateCommand implements Callable<Integer> {
+                + " resource and host.")
+final class AclsCreateCommand extends ClientCommand {
 
     @Parameters(paramLabel = "PRINCIPAL", description = "A user name such as alice, TYPE:NAME, or * for all users.")
     private String principal;
@@ -40,17 +35,8 @@ final class AclsCreateCommand implements Callable<Integer> {
             description = "Apply only to clients at this address, or in a network such as 10.0.0.0/8.")
     private List<String> hosts = new ArrayList<>();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    AclsCreateCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws InterruptedException, ExecutionException {
         List<AclBinding> acls = new ArrayList<>();
         for (String host : hosts.isEmpty() ? List.of("*") : hosts) {
             for (AccessControlEntry entry : rights.entries(AclOperations.principal(principal), host)) {
@@ -64,10 +50,8 @@ final class AclsCreateCommand implements Callable<Integer> {
                     "specify operations with --allow or --deny, and resources with --prefix, --topic, --group,"
                             + " --transactional-id or --cluster");
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            admin.createAcls(acls).all().get();
-            AclLines.print(console, options.json(), acls);
-            return ExitCode.DONE;
-        }
+        Admin admin = connect();
+        admin.createAcls(acls).all().get();
+        AclLines.print(console, options.json(), acls);
     }
 }

@@ -1,16 +1,12 @@
 package io.braid.cli.acls;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,30 +20,19 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "list", description = "List all ACLs, or only those that match the filters.", sortOptions = false)
-final class AclsListCommand implements Callable<Integer> {
+@Command(name = "list", description = "List all ACLs, or only those that match the filters.")
+final class AclsListCommand extends ClientCommand {
 
     @Mixin
     private AclSelection selection = new AclSelection();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    AclsListCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws InterruptedException, ExecutionException {
         if (PageClient.list(options, PageApis.ACLS, this::print)) {
-            return ExitCode.DONE;
+            return;
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            AclLines.print(console, options.json(), selection.find(admin));
-            return ExitCode.DONE;
-        }
+        Admin admin = connect();
+        AclLines.print(console, options.json(), selection.find(admin));
     }
 
     private void print(PageClient pages) {

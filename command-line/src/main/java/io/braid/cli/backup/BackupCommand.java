@@ -5,20 +5,15 @@ import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,22 +24,20 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = "Create, list, verify, hold and copy restore points in the object store.",
         synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false)
+        sortOptions = false,
+        subcommands = {
+            BackupCommand.Create.class,
+            BackupCommand.ListPoints.class,
+            BackupCommand.Verify.class,
+            HoldCommand.Add.class,
+            HoldCommand.Release.class,
+            CopyCommand.class
+        })
 public final class BackupCommand {
     /** The broker bounds each of its requests to the store, and a verification reads the entire archive. */
     private static final Duration MAX_WAIT = Duration.ofDays(1);
 
     private BackupCommand() {}
-
-    public static CommandLine line(Console console) {
-        return new CommandLine(new BackupCommand())
-                .addSubcommand(new Create(console))
-                .addSubcommand(new ListPoints(console))
-                .addSubcommand(new Verify(console))
-                .addSubcommand(new HoldCommand.Add(console))
-                .addSubcommand(new HoldCommand.Release(console))
-                .addSubcommand(new CopyCommand(console));
-    }
 
     private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId)
             throws IOException, InterruptedException {
@@ -57,17 +50,13 @@ public final class BackupCommand {
     }
 
     static Map<String, Object> fields(BackupResponse.Point point) {
-        Map<String, Object> fields = new LinkedHashMap<>(Fields.of(
-                "point",
-                point.id(),
-                "cluster",
-                point.clusterId(),
-                "time",
-                Instant.ofEpochMilli(point.timeMs()).toString()));
+        Map<String, Object> fields = Fields.of("point", point.id())
+                .with("cluster", point.clusterId())
+                .with("time", Instant.ofEpochMilli(point.timeMs()).toString());
         fields.putAll(
                 point.bytes() < 0
                         ? Fields.of("status", "unreadable")
-                        : Fields.of("topics", point.topics(), "bytes", point.bytes()));
+                        : Fields.of("topics", point.topics()).with("bytes", point.bytes()));
         BackupResponse.Marks marks = point.marks();
         if (marks.damaged()) {
             fields.putIfAbsent("status", "damaged");
@@ -83,57 +72,44 @@ public final class BackupCommand {
         return fields;
     }
 
-    @Command(
-            name = "create",
-            description = "Create a restore point, and verify it. --timeout limits only connecting.",
-            sortOptions = false)
-    private static final class Create extends OperatorCommand {
+    @Command(name = "create", description = "Create a restore point, and verify it. --timeout limits only connecting.")
+    static final class Create extends OperatorCommand {
         @Option(
                 names = "--quick",
                 description =
                         "Check only that the archived objects exist, as for periodic points, instead of downloading them.")
         private boolean quick;
 
-        Create(Console console) {
-            super(console);
-        }
-
         @Override
-        protected int run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
             BackupResponse.Point point =
                     request(client, OperatorApis.CREATE_BACKUP, "").get(0);
             if (!quick) {
                 request(client, OperatorApis.VERIFY_BACKUP, point.id());
             }
             print(fields(point));
-            return ExitCode.DONE;
         }
     }
 
     @Command(
             name = "list",
             description =
-                    "List the restore points, oldest first. With --from, no cluster is needed. --timeout limits only connecting.",
-            sortOptions = false)
-    private static final class ListPoints extends OperatorCommand {
+                    "List the restore points, oldest first. With --from, no cluster is needed. --timeout limits only connecting.")
+    static final class ListPoints extends OperatorCommand {
         @Mixin
         private SourceOptions source = new SourceOptions();
 
-        ListPoints(Console console) {
-            super(console);
+        @Override
+        protected boolean runWithoutCluster() {
+            if (source.isGiven()) {
+                exitWith(source.call(console, null, (config, points) -> show(points.list())));
+            }
+            return source.isGiven();
         }
 
         @Override
-        protected OptionalInt runWithoutCluster(Console console) {
-            return source.isGiven()
-                    ? OptionalInt.of(source.call(console, null, (config, points) -> show(points.list())))
-                    : OptionalInt.empty();
-        }
-
-        @Override
-        protected int run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
             show(request(client, OperatorApis.LIST_BACKUPS, ""));
-            return ExitCode.DONE;
         }
 
         private void show(List<BackupResponse.Point> points) {
@@ -147,35 +123,29 @@ public final class BackupCommand {
     @Command(
             name = "verify",
             description =
-                    "Download and check every object of a restore point. With --from, no cluster is needed. --timeout limits only connecting.",
-            sortOptions = false)
-    private static final class Verify extends OperatorCommand {
+                    "Download and check every object of a restore point. With --from, no cluster is needed. --timeout limits only connecting.")
+    static final class Verify extends OperatorCommand {
         @Parameters(paramLabel = "POINT", arity = "0..1", description = "The restore point. Default: the newest.")
         private String pointId = "";
 
         @Mixin
         private SourceOptions source = new SourceOptions();
 
-        Verify(Console console) {
-            super(console);
-        }
-
         @Override
-        protected OptionalInt runWithoutCluster(Console console) {
-            if (!source.isGiven()) {
-                return OptionalInt.empty();
+        protected boolean runWithoutCluster() {
+            if (source.isGiven()) {
+                exitWith(source.call(console, null, (config, points) -> {
+                    RestorePoint point = points.find(pointId);
+                    point.verify(points.store(), ClusterImage.EMPTY).requireNone();
+                    show(point.summary());
+                }));
             }
-            return OptionalInt.of(source.call(console, null, (config, points) -> {
-                RestorePoint point = points.find(pointId);
-                point.verify(points.store(), ClusterImage.EMPTY).requireNone();
-                show(point.summary());
-            }));
+            return source.isGiven();
         }
 
         @Override
-        protected int run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
             show(request(client, OperatorApis.VERIFY_BACKUP, pointId).get(0));
-            return ExitCode.DONE;
         }
 
         private void show(BackupResponse.Point point) {

@@ -10,7 +10,7 @@ import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.PointRetention;
 import io.braid.broker.config.StoreUrl;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "copy",
         description = "Copy restore points to a second store, skipping the objects that it has. No cluster is needed.",
         sortOptions = false)
-final class CopyCommand implements Callable<Integer> {
+final class CopyCommand extends ConsoleCommand {
     @Parameters(paramLabel = "POINT", arity = "0..1", description = "The restore point. Default: all, newest first.")
     private String point = "";
 
@@ -58,23 +57,17 @@ final class CopyCommand implements Callable<Integer> {
                     "Then delete old points from the second store, according to the backup keys of --config and --set.")
     private boolean expire;
 
-    private final Console console;
-
-    CopyCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         StoreUrl to = SourceOptions.parseUrl("--to", url);
         if (expire && !point.isEmpty()) {
             throw CliException.usage("--expire could delete the point that you copy; omit one of them");
         }
-        return source.call(console, null, (config, points) -> {
+        exitWith(source.call(console, null, (config, points) -> {
             try (ObjectStore target = ObjectStores.open(SourceOptions.withS3Keys(config, targetFile), to)) {
                 run(points, target, config.remoteStorage().pointRetention());
             }
-        });
+        }));
     }
 
     private void run(RestorePoints points, ObjectStore target, PointRetention retention) throws IOException {

@@ -5,13 +5,10 @@ import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.units.Units;
 import java.io.IOException;
-import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,10 +22,6 @@ abstract class HoldCommand extends OperatorCommand {
     @Mixin
     private SourceOptions source = new SourceOptions();
 
-    private HoldCommand(Console console) {
-        super(console);
-    }
-
     abstract BackupRequest request(String hold);
 
     @Override
@@ -39,17 +32,17 @@ abstract class HoldCommand extends OperatorCommand {
     }
 
     @Override
-    protected OptionalInt runWithoutCluster(Console console) {
-        return source.isGiven()
-                ? OptionalInt.of(source.call(console, null, (config, points) -> points.hold(request(name))
-                        .forEach(this::show)))
-                : OptionalInt.empty();
+    protected boolean runWithoutCluster() {
+        if (source.isGiven()) {
+            exitWith(source.call(console, null, (config, points) -> points.hold(request(name))
+                    .forEach(this::show)));
+        }
+        return source.isGiven();
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         BackupCommand.request(client, request(name)).forEach(this::show);
-        return ExitCode.DONE;
     }
 
     private void show(BackupResponse.Point point) {
@@ -62,8 +55,7 @@ abstract class HoldCommand extends OperatorCommand {
 
     @Command(
             name = "hold",
-            description = "Name a restore point, and keep it from expiring. With --from, no cluster is needed.",
-            sortOptions = false)
+            description = "Name a restore point, and keep it from expiring. With --from, no cluster is needed.")
     static final class Add extends HoldCommand {
         @Parameters(
                 index = "1",
@@ -79,10 +71,6 @@ abstract class HoldCommand extends OperatorCommand {
                 description = "End the hold after this time, such as 30d. Default: when you release it.")
         private Integer seconds;
 
-        Add(Console console) {
-            super(console);
-        }
-
         @Override
         BackupRequest request(String hold) {
             if (seconds != null && seconds <= 0) {
@@ -95,12 +83,8 @@ abstract class HoldCommand extends OperatorCommand {
 
     @Command(
             name = "release",
-            description = "Remove a hold, so that its restore point can expire. With --from, no cluster is needed.",
-            sortOptions = false)
+            description = "Remove a hold, so that its restore point can expire. With --from, no cluster is needed.")
     static final class Release extends HoldCommand {
-        Release(Console console) {
-            super(console);
-        }
 
         @Override
         BackupRequest request(String hold) {

@@ -7,7 +7,7 @@ import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.image.RetentionPause;
 import io.braid.log.LogDirectory;
 import io.braid.log.store.ObjectStore;
@@ -15,7 +15,6 @@ import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
         description =
                 "Fill the empty directories of a stopped node from a restore point. Run it on every node of the new cluster, and then start the nodes. Run it again to resume.",
         sortOptions = false)
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends ConsoleCommand {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     @Mixin
@@ -64,17 +63,12 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Let the new cluster delete expired records immediately, instead of pausing retention. The same on all nodes.")
     private boolean resumeRetention;
 
-    private final Console console;
     private long reportedNs = System.nanoTime(); // guarded by this
 
-    public RestoreCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         SourceOptions.checkClusterId("--cluster-id", clusterId);
-        return source.call(console, data, this::restore);
+        exitWith(source.call(console, data, this::restore));
     }
 
     private void restore(NodeConfig config, RestorePoints points) throws IOException {

@@ -3,7 +3,7 @@ package io.braid.cli.brokers;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ShardImage;
-import java.util.LinkedHashMap;
+import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -21,17 +21,15 @@ final class BrokerLines {
         List<ShardImage> held = view.image().shards().stream()
                 .filter(shard -> shard.replicas().contains(id))
                 .toList();
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("broker", id);
-        line.put("state", broker.fenced() ? "fenced" : "running");
-        line.put("cordoned", broker.cordoned());
-        line.put("rack", broker.rack().orElse("-"));
-        line.put("shards", held.size());
-        line.put("leads", count(held, shard -> shard.leader() == id));
-        line.put("not-in-sync", count(held, shard -> !shard.isr().contains(id)));
-        line.put("moving", count(held, ShardImage::moving));
-        line.put("bytes", held.stream().mapToLong(view::bytes).sum());
-        return line;
+        return Fields.of("broker", id)
+                .with("state", broker.fenced() ? "fenced" : "running")
+                .with("cordoned", broker.cordoned())
+                .with("rack", broker.rack().orElse("-"))
+                .with("shards", held.size())
+                .with("leads", count(held, shard -> shard.leader() == id))
+                .with("not-in-sync", count(held, shard -> !shard.isr().contains(id)))
+                .with("moving", count(held, ShardImage::moving))
+                .with("bytes", held.stream().mapToLong(view::bytes).sum());
     }
 
     private static long count(List<ShardImage> shards, Predicate<ShardImage> which) {

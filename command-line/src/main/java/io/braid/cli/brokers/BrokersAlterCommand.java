@@ -3,15 +3,13 @@ package io.braid.cli.brokers;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.NearestName;
 import io.braid.broker.config.NodeKeys;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.connection.TopicsClient;
+import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.units.Units;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,11 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
@@ -37,9 +33,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Change the dynamic configuration of one broker, or the default for all brokers.",
             "The change survives restarts and overrides the brokers' configuration files."
-        },
-        sortOptions = false)
-final class BrokersAlterCommand implements Callable<Integer> {
+        })
+final class BrokersAlterCommand extends ClientCommand {
 
     @Parameters(paramLabel = "ID", arity = "0..1", description = "The id of a running broker.")
     private Optional<Integer> id = Optional.empty();
@@ -56,44 +51,24 @@ final class BrokersAlterCommand implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    BrokersAlterCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         if (id.isPresent() == all) {
             throw CliException.usage("specify either a broker id or --all");
         }
         if (configs.isEmpty() && deleted.isEmpty()) {
             throw CliException.usage("nothing to alter: specify --config or --delete-config");
         }
-        List<AlterConfigOp> changes = new ArrayList<>();
-        Units.plain(configs)
-                .forEach((key, value) ->
-                        changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        deleted.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
-        try (TopicsClient client = TopicsClient.connect(console, options)) {
-            SortedMap<Integer, Config> running = BrokerSettings.of(client.admin(), id);
-            checkKeys(running.values());
-            KafkaFutures.await(client.admin()
-                    .incrementalAlterConfigs(
-                            Map.of(BrokerSettings.resource(id), changes),
-                            new AlterConfigsOptions().validateOnly(dryRun.isSet()))
-                    .all());
-            configs.keySet().forEach(key -> warnIfIneffective(key, running));
-        }
-        options.print(
-                console,
-                Fields.of("broker", id.orElse(null), "outcome", dryRun.outcome("altered")),
+        ConfigChanges changes = new ConfigChanges(Units.plain(configs), deleted);
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        SortedMap<Integer, Config> running = BrokerSettings.of(admin, id);
+        checkKeys(running.values());
+        changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
+        configs.keySet().forEach(key -> warnIfIneffective(key, running));
+        print(
+                Fields.of("broker", id.orElse(null)).with("outcome", dryRun.outcome("altered")),
                 dryRun.verb("alter", "altered")
                         + id.map(one -> " broker " + one).orElse(" all brokers"));
-        return ExitCode.DONE;
     }
 
     /** Rejects misspelled keys, which brokers store without complaint, as Kafka's do. */

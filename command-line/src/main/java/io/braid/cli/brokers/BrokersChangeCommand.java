@@ -1,15 +1,14 @@
 package io.braid.cli.brokers;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.Command.CordonBroker;
 import io.braid.controller.Command.UnregisterBroker;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,8 +22,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
 
     private final String outcome;
 
-    BrokersChangeCommand(Console console, String outcome) {
-        super(console);
+    BrokersChangeCommand(String outcome) {
         this.outcome = outcome;
     }
 
@@ -35,20 +33,18 @@ abstract class BrokersChangeCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         client.submit(command(id));
-        outcome(outcome, id);
-        return ExitCode.DONE;
+        print(Fields.of("broker", id).with("outcome", outcome), outcome + " broker " + id);
     }
 
     @Command(
             name = "cordon",
             description = "Stop assigning replicas to a broker, and prefer other brokers as leaders. The broker keeps"
-                    + " its current replicas.",
-            sortOptions = false)
+                    + " its current replicas.")
     static final class Cordon extends BrokersChangeCommand {
-        Cordon(Console console) {
-            super(console, "cordoned");
+        Cordon() {
+            super("cordoned");
         }
 
         @Override
@@ -57,13 +53,10 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         }
     }
 
-    @Command(
-            name = "uncordon",
-            description = "Allow replicas to be assigned to a cordoned broker again.",
-            sortOptions = false)
+    @Command(name = "uncordon", description = "Allow replicas to be assigned to a cordoned broker again.")
     static final class Uncordon extends BrokersChangeCommand {
-        Uncordon(Console console) {
-            super(console, "uncordoned");
+        Uncordon() {
+            super("uncordoned");
         }
 
         @Override
@@ -74,31 +67,26 @@ abstract class BrokersChangeCommand extends OperatorCommand {
 
     @Command(
             name = "remove",
-            description = "Unregister a stopped broker that has no replicas. Run 'braid shards drain' first.",
-            sortOptions = false)
+            description = "Unregister a stopped broker that has no replicas. Run 'braid shards drain' first.")
     static final class Remove extends BrokersChangeCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        Remove(Console console) {
-            super(console, "removed");
+        Remove() {
+            super("removed");
         }
 
         @Override
-        protected int run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
             if (dryRun.isSet()) {
                 obstacle(client.describe("").image()).ifPresent(problem -> {
                     throw CliException.failed(problem);
                 });
-                if (json()) {
-                    outcome("planned", id());
-                } else {
-                    text("would remove broker " + id());
-                }
-                return ExitCode.DONE;
+                print(Fields.of("broker", id()).with("outcome", "planned"), "would remove broker " + id());
+                return;
             }
             try {
-                return super.run(client);
+                super.run(client);
             } catch (IOException e) {
                 throw CliException.failed(obstacle(client.describe("").image()).orElseThrow(() -> e), e);
             }

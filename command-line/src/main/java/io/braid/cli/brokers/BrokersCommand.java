@@ -1,7 +1,5 @@
 package io.braid.cli.brokers;
 
-import io.braid.cli.console.Console;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid brokers} command group. */
@@ -9,19 +7,17 @@ import picocli.CommandLine.Command;
         name = "brokers",
         description = "List, describe, configure, cordon and remove brokers.",
         synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false)
+        sortOptions = false,
+        subcommands = {
+            BrokersListCommand.class,
+            BrokersDescribeCommand.class,
+            BrokersConfigsCommand.class,
+            BrokersAlterCommand.class,
+            BrokersChangeCommand.Cordon.class,
+            BrokersChangeCommand.Uncordon.class,
+            BrokersChangeCommand.Remove.class,
+            BrokersRestartCheckCommand.class
+        })
 public final class BrokersCommand {
     private BrokersCommand() {}
-
-    public static CommandLine line(Console console) {
-        return new CommandLine(new BrokersCommand())
-                .addSubcommand(new BrokersListCommand(console))
-                .addSubcommand(new BrokersDescribeCommand(console))
-                .addSubcommand(new BrokersConfigsCommand(console))
-                .addSubcommand(new BrokersAlterCommand(console))
-                .addSubcommand(new BrokersChangeCommand.Cordon(console))
-                .addSubcommand(new BrokersChangeCommand.Uncordon(console))
-                .addSubcommand(new BrokersChangeCommand.Remove(console))
-                .addSubcommand(new BrokersRestartCheckCommand(console));
-    }
 }

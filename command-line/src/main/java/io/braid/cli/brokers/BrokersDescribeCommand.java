@@ -1,8 +1,6 @@
 package io.braid.cli.brokers;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
@@ -12,20 +10,13 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "describe",
-        description = "Show a broker's endpoints, supported features and shards.",
-        sortOptions = false)
+@Command(name = "describe", description = "Show a broker's endpoints, supported features and shards.")
 final class BrokersDescribeCommand extends OperatorCommand {
     @Parameters(paramLabel = "ID", description = "The broker id.")
     private int id;
 
-    BrokersDescribeCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
         BrokerImage broker =
                 view.image().broker(id).orElseThrow(() -> CliException.failed("broker " + id + " is not registered"));
@@ -45,6 +36,5 @@ final class BrokersDescribeCommand extends OperatorCommand {
         view.image().shards().stream()
                 .filter(shard -> shard.replicas().contains(id))
                 .forEach(shard -> print(view.line(shard)));
-        return ExitCode.DONE;
     }
 }

@@ -23,6 +23,13 @@ import picocli.CommandLine.Option;
 /** The connection and output options of a client command; a picocli mixin. */
 public final class ClientOptions {
 
+    /** The admin client's defaults for requests with small responses. */
+    public static final Map<String, Object> SHORT_TIMEOUTS = Map.of(
+            CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
+            30_000,
+            CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+            15_000);
+
     private static final int CONNECT_TIMEOUT_MS = 5000;
     private static final String CLIENT_ID = "braid-cli";
 

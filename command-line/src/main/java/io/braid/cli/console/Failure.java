@@ -9,12 +9,16 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Formats exceptions as one-line messages. */
@@ -72,6 +76,22 @@ public final class Failure {
             text.append(": ").append(cause.getMessage());
         }
         return fix(root).map(fix -> withFix(text.toString(), fix)).orElse(text.toString());
+    }
+
+    public static String ofTopic(String topic, Throwable error) {
+        boolean missing = root(error) instanceof UnknownTopicOrPartitionException;
+        return "topic " + topic + (missing ? " does not exist" : ": " + oneLine(error));
+    }
+
+    public static String ofGroup(String group, Throwable error) {
+        Throwable cause = root(error);
+        // The coordinator rejects a commit from outside a live group as if it came from an unknown member.
+        if (cause instanceof GroupNotEmptyException || cause instanceof UnknownMemberIdException) {
+            return "group " + group
+                    + " has active members; stop its consumers first ('braid groups describe' shows their hosts)";
+        }
+        return "group " + group
+                + (cause instanceof GroupIdNotFoundException ? " does not exist" : ": " + oneLine(error));
     }
 
     /** Appends a fix to a problem, which may end with a period. */

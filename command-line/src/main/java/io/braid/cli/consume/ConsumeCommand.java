@@ -1,9 +1,7 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Progress;
 import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.settings.KafkaSettings;
@@ -20,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -36,9 +33,8 @@ import picocli.CommandLine.Parameters;
                     + " group nor commits offsets.",
             "A TIME is 2026-01-31T10:00:00Z, a local time or date such as 2026-01-31T10:00, an age such as 15m or 7d,"
                     + " or milliseconds since 1970."
-        },
-        sortOptions = false)
-public final class ConsumeCommand implements Callable<Integer> {
+        })
+public final class ConsumeCommand extends ClientCommand {
 
     private static final int MAX_POLL_RECORDS = 10_000;
     /** A group seeks back in the partitions that its last poll leaves unprinted, and a resume point has room for few of them. */
@@ -136,17 +132,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    public ConsumeCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         if (max.isPresent() && max.get() < 1) {
             throw CliException.usage("--max must be at least 1");
         }
@@ -155,7 +142,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         }
         if (shareGroup.isPresent()) {
             readShared(shareGroup.get());
-            return ExitCode.DONE;
+            return;
         }
         ReadRange range = range();
         group.ifPresent(id -> checkGroup(id, range));
@@ -175,7 +162,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                     PartitionList.of(source, prefix.map(this::topicsWith).orElse(topics), partitions);
             if (group.isPresent()) {
                 new GroupReader(source, printer, console, commits).read(selected, range, limit, bounded);
-                return ExitCode.DONE;
+                return;
             }
             TopicReader reader = new TopicReader(source, printer, progress);
             // With the property group.id, a scan would start at the group's offsets instead of the requested start.
@@ -191,7 +178,6 @@ public final class ConsumeCommand implements Callable<Integer> {
                 reader.read(limit, bounded);
             }
         }
-        return ExitCode.DONE;
     }
 
     private void readShared(String id) {

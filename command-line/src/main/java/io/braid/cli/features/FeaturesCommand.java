@@ -1,11 +1,9 @@
 package io.braid.cli.features;
 
 import io.braid.broker.handler.MetadataFeature;
-import io.braid.cli.console.Console;
 import io.braid.controller.MetadataVersion;
 import java.util.Map;
 import java.util.TreeMap;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid features} command group. */
@@ -13,15 +11,10 @@ import picocli.CommandLine.Command;
         name = "features",
         description = "Show and upgrade feature levels (metadata.version).",
         synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false)
+        sortOptions = false,
+        subcommands = {FeaturesDescribeCommand.class, FeaturesUpgradeCommand.class})
 public final class FeaturesCommand {
     private FeaturesCommand() {}
-
-    public static CommandLine line(Console console) {
-        return new CommandLine(new FeaturesCommand())
-                .addSubcommand(new FeaturesDescribeCommand(console))
-                .addSubcommand(new FeaturesUpgradeCommand(console));
-    }
 
     /**
      * Returns the features in name order, with Braid's levels as {@code metadata.version}. A broker reports them under

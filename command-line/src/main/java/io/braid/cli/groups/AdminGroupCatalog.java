@@ -3,7 +3,6 @@ package io.braid.cli.groups;
 import io.braid.broker.group.consumer.Membership;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.console.ExitCode;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
 import io.braid.protocol.page.GroupsPageResponse.Group;
@@ -156,11 +155,6 @@ final class AdminGroupCatalog implements GroupCatalog {
             offsets.putAll(client.committed(group, next));
             some.accept(offsets);
         }
-    }
-
-    @Override
-    public boolean failed() {
-        return client.exitCode() != ExitCode.DONE;
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.braid.cli.groups;
 
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.Collection;
@@ -13,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Streams the groups of a cluster, independently of the client library. Confined to one thread. Every method may block,
@@ -21,6 +21,12 @@ import org.apache.kafka.common.TopicPartition;
 public interface GroupCatalog extends AutoCloseable {
     /** A group's type and its number of members. */
     record Membership(String type, int members) {
+        public void checkEmpty() {
+            if (members > 0) {
+                throw Errors.NON_EMPTY_GROUP.exception();
+            }
+        }
+
         /** Rejects a group that belongs to the other of {@code braid groups} and {@code braid queues}. */
         public void checkType(String group, boolean share, String command) {
             if (isShare(type) != share) {
@@ -74,9 +80,6 @@ public interface GroupCatalog extends AutoCloseable {
     /** Passes the committed offsets of a group to {@code some} in chunks, in partition order. A chunk may be empty. */
     void committed(String group, Consumer<Map<TopicPartition, Long>> some);
 
-    /** Returns whether an error was reported on standard error. */
-    boolean failed();
-
     @Override
     void close();
 
@@ -84,7 +87,7 @@ public interface GroupCatalog extends AutoCloseable {
      * Opens a paged catalog, or one based on Kafka's admin client if the options require that client or the brokers do
      * not support the paged APIs.
      */
-    static GroupCatalog open(Console console, ClientOptions options) {
+    static GroupCatalog open(ClientOptions options, Consumer<String> failures) {
         if (!options.hasProperties()) {
             PagedGroupCatalog paged = new PagedGroupCatalog(options);
             if (paged.isSupported()) {
@@ -92,6 +95,6 @@ public interface GroupCatalog extends AutoCloseable {
             }
             paged.close();
         }
-        return new AdminGroupCatalog(GroupsClient.connect(console, options));
+        return new AdminGroupCatalog(new GroupsClient(options, failures));
     }
 }

@@ -2,8 +2,6 @@ package io.braid.cli.groups;
 
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Failure;
 import io.braid.cli.offsets.OffsetLookup;
 import java.util.ArrayList;
@@ -11,44 +9,33 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.UnknownMemberIdException;
 
-/** An admin client that reports per-group failures and derives the exit code from them. */
+/** Reads and writes the offsets of groups with an admin client. Confined to one thread; methods block. */
 public final class GroupsClient implements AutoCloseable {
 
     /** The timeouts are long because all offsets of a group, possibly a million, arrive in one response. */
-    private static final Map<String, Object> DEFAULTS = Map.of(
+    public static final Map<String, Object> LONG_TIMEOUTS = Map.of(
             AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
             240_000,
             AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
             120_000);
 
-    private final Console console;
+    private final Consumer<String> failures;
     private final Admin admin;
     private final ClientOptions options;
     private OffsetLookup logs; // opened on the first offset lookup
-    private boolean failed;
 
-    private GroupsClient(Console console, Admin admin, ClientOptions options) {
-        this.console = console;
-        this.admin = admin;
+    /** @param failures receives the problems that do not end the command */
+    GroupsClient(ClientOptions options, Consumer<String> failures) {
+        this.failures = failures;
+        this.admin = Admin.create(options.connected(LONG_TIMEOUTS));
         this.options = options;
-    }
-
-    public static GroupsClient connect(Console console, ClientOptions options) {
-        return new GroupsClient(console, Admin.create(options.connected(DEFAULTS)), options);
-    }
-
-    /** Opens a catalog of the same cluster, which the caller closes. */
-    public GroupCatalog openCatalog() {
-        return GroupCatalog.open(console, options);
     }
 
     public Admin admin() {
@@ -92,7 +79,10 @@ public final class GroupsClient implements AutoCloseable {
      * @param at see {@link OffsetLookup#of}
      */
     Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long at) {
-        return logs().of(partitions, at, (partition, failure) -> onFailure(partition.toString(), failure));
+        return logs().of(
+                        partitions,
+                        at,
+                        (partition, failure) -> failures.accept(partition + ": " + Failure.oneLine(failure)));
     }
 
     /** See {@link OffsetLookup#shiftInViews}. */
@@ -105,29 +95,6 @@ public final class GroupsClient implements AutoCloseable {
             logs = OffsetLookup.open(options, admin);
         }
         return logs;
-    }
-
-    public void onFailure(String description, Throwable error) {
-        failed = true;
-        console.error(failure(description, error));
-    }
-
-    /** Returns a one-line error message. */
-    static String failure(String description, Throwable error) {
-        Throwable cause = Failure.root(error);
-        if (cause instanceof GroupIdNotFoundException) {
-            return description + " does not exist";
-        }
-        // The coordinator rejects a commit from outside a live group as if it came from an unknown member.
-        if (cause instanceof GroupNotEmptyException || cause instanceof UnknownMemberIdException) {
-            return description
-                    + " has active members; stop its consumers first ('braid groups describe' shows their hosts)";
-        }
-        return description + ": " + Failure.oneLine(error);
-    }
-
-    public int exitCode() {
-        return failed ? ExitCode.FAILED : ExitCode.DONE;
     }
 
     @Override

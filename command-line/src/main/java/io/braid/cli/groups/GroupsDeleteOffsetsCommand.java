@@ -1,13 +1,12 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.Failure;
 import io.braid.cli.topics.PartitionSelection;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.GroupMember;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
@@ -33,9 +31,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Delete a group's committed offsets for topics that it no longer reads.",
             "The group may have members, unless they subscribe to these topics."
-        },
-        sortOptions = false)
-final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
+        })
+final class GroupsDeleteOffsetsCommand extends ClientCommand {
 
     @Parameters(paramLabel = "GROUP", description = "The group id.")
     private String group = "";
@@ -50,36 +47,26 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    GroupsDeleteOffsetsCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         PartitionSelection selection = new PartitionSelection(topics);
-        try (GroupsClient client = GroupsClient.connect(console, options);
-                GroupCatalog catalog = GroupCatalog.open(console, options)) {
-            Deletion deletion = new Deletion(client.admin(), selection);
+        Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
+        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
+            Deletion deletion = new Deletion(admin, selection);
             try {
                 catalog.describe(group, deletion);
             } catch (ApiException e) {
                 // A group disappears with its last offset, possibly before the last page.
                 if (!(e instanceof GroupIdNotFoundException) || deletion.found.isEmpty()) {
-                    throw CliException.failed(GroupsClient.failure("group " + group, e), e);
+                    throw CliException.failed(Failure.ofGroup(group, e), e);
                 }
                 deletion.onEnd();
             }
             List<String> missing = selection.topics().stream()
                     .filter(topic -> !deletion.found.contains(topic))
                     .toList();
-            missing.forEach(topic -> console.error("group " + group
-                    + " has no offsets for the selected partitions of topic " + topic + "; see braid groups describe"));
-            return missing.isEmpty() && deletion.rejected.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+            missing.forEach(topic -> fail("group " + group + " has no offsets for the selected partitions of topic "
+                    + topic + "; see braid groups describe"));
         }
     }
 
@@ -136,7 +123,7 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
                     reject("group " + group + " has members that subscribe to topic " + topic
                             + "; stop them, or remove the topic from their subscription");
                 } catch (ApiException e) {
-                    reject(GroupsClient.failure("group " + group, e));
+                    reject(Failure.ofGroup(group, e));
                 }
             }
             chunk.clear();
@@ -153,25 +140,19 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
 
         private void reject(String message) {
             rejected.add(topic);
-            console.error(message);
+            fail(message);
         }
 
         private void print(TopicPartition partition, long offset) {
-            options.print(
-                    console,
-                    Fields.of(
-                            "group",
-                            group,
-                            "topic",
-                            topic,
-                            "partition",
-                            partition.partition(),
-                            "before",
-                            offset,
-                            "outcome",
-                            dryRun.outcome("deleted")),
-                    dryRun.verb("delete", "deleted") + " " + topic + " partition=" + partition.partition()
-                            + " committed=" + offset);
+            printChange(
+                    dryRun,
+                    "delete",
+                    "deleted",
+                    Fields.of("group", group)
+                            .with("topic", topic)
+                            .with("partition", partition.partition())
+                            .with("before", offset),
+                    topic + " partition=" + partition.partition() + " committed=" + offset);
         }
     }
 }

@@ -1,33 +1,27 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.Failure;
 import io.braid.cli.console.OutputClosedException;
 import io.braid.cli.console.Progress;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.page.GroupMember;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Describes groups: state, members, and the committed offset, log end offset and lag of each partition. */
-@Command(
-        name = "describe",
-        description = "Show the state, members, committed offsets and lag of groups.",
-        sortOptions = false)
-final class GroupsDescribeCommand implements Callable<Integer> {
+@Command(name = "describe", description = "Show the state, members, committed offsets and lag of groups.")
+final class GroupsDescribeCommand extends ClientCommand {
 
     @Parameters(paramLabel = "GROUP", arity = "0..*", description = "The group ids. Default: all groups.")
     private List<String> names = new ArrayList<>();
@@ -35,22 +29,12 @@ final class GroupsDescribeCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "All groups whose ids start with this prefix.")
     private String prefix = "";
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-    private boolean failed;
-
-    GroupsDescribeCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         if (!names.isEmpty() && !prefix.isEmpty()) {
             throw CliException.usage("specify group ids or --prefix, not both");
         }
-        try (GroupCatalog groups = GroupCatalog.open(console, options);
+        try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
             GroupCatalog.Visitor printer = options.json() ? new JsonPrinter(progress) : new TextPrinter(progress);
             if (names.isEmpty()) {
@@ -58,7 +42,6 @@ final class GroupsDescribeCommand implements Callable<Integer> {
             } else {
                 new TreeSet<>(names).forEach(group -> describe(groups, group, printer));
             }
-            return failed || groups.failed() ? ExitCode.FAILED : ExitCode.DONE;
         }
     }
 
@@ -68,8 +51,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
         } catch (OutputClosedException e) {
             throw e;
         } catch (RuntimeException e) {
-            failed = true;
-            console.error(GroupsClient.failure("group " + group, e));
+            fail(Failure.ofGroup(group, e));
         }
     }
 
@@ -136,13 +118,12 @@ final class GroupsDescribeCommand implements Callable<Integer> {
 
         @Override
         public void onGroup(GroupCatalog.Summary group) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("group", group.id());
-            line.put("type", group.type());
-            line.put("state", group.state());
-            line.put("assignor", group.assignor());
-            line.put("coordinator", group.coordinator());
-            line.put("lag", lagOf(group).orElse(null));
+            Fields line = Fields.of("group", group.id())
+                    .with("type", group.type())
+                    .with("state", group.state())
+                    .with("assignor", group.assignor())
+                    .with("coordinator", group.coordinator())
+                    .with("lag", lagOf(group).orElse(null));
             String object = Json.of(line);
             console.text(object.substring(0, object.length() - 1) + ",\"members\":[");
             first = true;
@@ -151,26 +132,22 @@ final class GroupsDescribeCommand implements Callable<Integer> {
 
         @Override
         public void onMember(GroupMember member, OptionalInt partitions) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("member", member.id());
-            one.put("instance", member.instance().isEmpty() ? null : member.instance());
-            one.put("client", member.client());
-            one.put("host", member.host());
-            one.put("partitions", partitions.isPresent() ? partitions.getAsInt() : null);
-            next(one);
+            next(Fields.of("member", member.id())
+                    .with("instance", member.instance().isEmpty() ? null : member.instance())
+                    .with("client", member.client())
+                    .with("host", member.host())
+                    .with("partitions", partitions.isPresent() ? partitions.getAsInt() : null));
         }
 
         @Override
         public void onPartition(GroupCatalog.Partition partition) {
             beginPartitions();
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("topic", partition.name().topic());
-            one.put("partition", partition.name().partition());
-            one.put("committed", partition.committed().orElse(null));
-            one.put("end", partition.end().orElse(null));
-            one.put("lag", partition.lag().orElse(null));
-            one.put("member", partition.member().map(GroupMember::id).orElse(null));
-            next(one);
+            next(Fields.of("topic", partition.name().topic())
+                    .with("partition", partition.name().partition())
+                    .with("committed", partition.committed().orElse(null))
+                    .with("end", partition.end().orElse(null))
+                    .with("lag", partition.lag().orElse(null))
+                    .with("member", partition.member().map(GroupMember::id).orElse(null)));
             progress.add(1);
         }
 

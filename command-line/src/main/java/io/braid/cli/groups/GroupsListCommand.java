@@ -1,27 +1,23 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.console.Progress;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "list", description = "List groups with their type, state and total lag.", sortOptions = false)
-final class GroupsListCommand implements Callable<Integer> {
+@Command(name = "list", description = "List groups with their type, state and total lag.")
+final class GroupsListCommand extends ClientCommand {
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only groups whose ids start with this prefix.")
     private String prefix = "";
@@ -43,19 +39,10 @@ final class GroupsListCommand implements Callable<Integer> {
     @Option(names = "--no-lag", description = "Omit the lag, which takes requests for each group.")
     private boolean noLag;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    GroupsListCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         check();
-        try (GroupCatalog groups = GroupCatalog.open(console, options);
+        try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
                 GroupLags lags = noLag ? null : new GroupLags(console, options, this::print);
                 Progress progress = Progress.ofOutput(console, "groups")) {
             groups.list(prefix, states, types, group -> {
@@ -69,7 +56,6 @@ final class GroupsListCommand implements Callable<Integer> {
             if (lags != null) {
                 lags.flush();
             }
-            return ExitCode.DONE;
         }
     }
 
@@ -96,13 +82,15 @@ final class GroupsListCommand implements Callable<Integer> {
     }
 
     private void print(Group group, Optional<Long> lag) {
-        Map<String, Object> fields = Fields.of(
-                "group", group.id(), "type", group.type(), "state", group.state(), "protocol", group.protocol());
+        Map<String, Object> fields = Fields.of("group", group.id())
+                .with("type", group.type())
+                .with("state", group.state())
+                .with("protocol", group.protocol());
         String text = group.id() + " type=" + group.type() + " state=" + group.state();
         if (!noLag) {
             fields.put("lag", lag.orElse(null));
             text += " lag=" + lag.map(String::valueOf).orElse("-");
         }
-        options.print(console, fields, text);
+        print(fields, text);
     }
 }

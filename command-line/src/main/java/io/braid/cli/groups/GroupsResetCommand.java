@@ -1,6 +1,5 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.console.Console;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +13,8 @@ import picocli.CommandLine.Command;
         description = {
             "Reset the committed offsets of a group that has no members.",
             "An offset that is out of range is replaced by the nearest valid offset."
-        },
-        sortOptions = false)
+        })
 final class GroupsResetCommand extends ResetCommand {
-    GroupsResetCommand(Console console) {
-        super(console);
-    }
 
     @Override
     protected boolean forShareGroups() {
@@ -28,7 +23,7 @@ final class GroupsResetCommand extends ResetCommand {
 
     @Override
     protected void allOffsets(GroupsClient client, String id, Consumer<Map<TopicPartition, Long>> some) {
-        try (GroupCatalog groups = client.openCatalog()) {
+        try (GroupCatalog groups = GroupCatalog.open(options, this::fail)) {
             groups.committed(id, some);
         }
     }

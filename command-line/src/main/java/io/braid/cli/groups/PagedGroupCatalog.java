@@ -182,12 +182,6 @@ final class PagedGroupCatalog implements GroupCatalog {
         } while (!next.isStart());
     }
 
-    /** Returns false, because this catalog reports an offset that it cannot determine as unknown, not as an error. */
-    @Override
-    public boolean failed() {
-        return false;
-    }
-
     @Override
     public void close() {
         pages.close();

@@ -1,21 +1,19 @@
 package io.braid.cli.groups;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.Failure;
 import io.braid.cli.console.Progress;
 import io.braid.cli.offsets.OffsetLookup;
 import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.topics.PartitionSelection;
 import io.braid.cli.units.TimeArgument;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -24,12 +22,11 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Moves the offsets of a group that has no members. Subclasses read and write the offsets of one type of group. */
-public abstract class ResetCommand implements Callable<Integer> {
+public abstract class ResetCommand extends ClientCommand {
 
     /** The mutually exclusive reset targets. */
     static final class Target {
@@ -72,19 +69,10 @@ public abstract class ResetCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Print the new offsets without committing them.")
     private boolean dryRun;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    protected ResetCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         PartitionSelection selection = new PartitionSelection(topics);
-        try (GroupsClient client = GroupsClient.connect(console, options);
+        try (GroupsClient client = new GroupsClient(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
             checkGroup();
             if (topics.isEmpty()) {
@@ -97,11 +85,10 @@ public abstract class ResetCommand implements Callable<Integer> {
                 reset(client, some, offsets(client, group, some), target.time);
                 progress.add(some.size());
             }
-            return client.exitCode();
         } catch (GroupIdNotFoundException e) {
             throw CliException.failed("group " + group + " does not exist; pass --topic to create it with offsets", e);
         } catch (UnknownMemberIdException | GroupNotEmptyException | GroupAuthorizationException e) {
-            throw CliException.failed(GroupsClient.failure("group " + group, e), e);
+            throw CliException.failed(Failure.ofGroup(group, e), e);
         }
     }
 
@@ -119,11 +106,11 @@ public abstract class ResetCommand implements Callable<Integer> {
 
     /** Rejects a group of the wrong type. In a dry run, also warns of members. */
     private void checkGroup() {
-        try (GroupCatalog groups = GroupCatalog.open(console, options)) {
+        try (GroupCatalog groups = GroupCatalog.open(options, this::fail)) {
             GroupCatalog.Membership found = groups.membership(group);
             found.checkType(group, forShareGroups(), "reset");
             if (dryRun && found.members() > 0) {
-                console.error(GroupsClient.failure("group " + group, Errors.NON_EMPTY_GROUP.exception()));
+                console.error(Failure.ofGroup(group, Errors.NON_EMPTY_GROUP.exception()));
             }
         } catch (GroupIdNotFoundException e) {
             // A reset creates the group.
@@ -184,18 +171,14 @@ public abstract class ResetCommand implements Callable<Integer> {
     }
 
     private void print(TopicPartition tp, Long before, long now) {
-        if (options.json()) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("group", group);
-            line.put("topic", tp.topic());
-            line.put("partition", tp.partition());
-            line.put("before", before);
-            line.put("offset", now);
-            line.put("outcome", dryRun ? "planned" : "reset");
-            console.line(Json.of(line));
-            return;
-        }
-        console.line((dryRun ? "would reset " : "reset ") + tp.topic() + " partition=" + tp.partition() + " from="
-                + (before == null ? "-" : before) + " to=" + now);
+        print(
+                Fields.of("group", group)
+                        .with("topic", tp.topic())
+                        .with("partition", tp.partition())
+                        .with("before", before)
+                        .with("offset", now)
+                        .with("outcome", dryRun ? "planned" : "reset"),
+                (dryRun ? "would reset " : "reset ") + tp.topic() + " partition=" + tp.partition() + " from="
+                        + (before == null ? "-" : before) + " to=" + now);
     }
 }

@@ -4,12 +4,10 @@ import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.HealthIssues;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,19 +23,14 @@ import picocli.CommandLine.Option;
         description = {
             "Check the cluster, and print each problem with its fix.",
             "Checks the same conditions as the alert rules and the console. Exits with 1 if there is an error."
-        },
-        sortOptions = false)
+        })
 public final class HealthCommand extends OperatorCommand {
 
     @Option(names = "--strict", description = "Also exit with 1 if there is a warning.")
     private boolean strict;
 
-    public HealthCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         DescribeShardsResponse cluster = client.describe("");
         ClusterImage image = cluster.image();
         Map<Integer, DescribeHealthResponse> reports = client.health(cluster);
@@ -47,18 +40,16 @@ public final class HealthCommand extends OperatorCommand {
                 image, leader, quorum.map(HealthCommand::silentVoters).orElse(List.of()), reports);
         long errors = issues.stream().filter(HealthIssue::error).count();
         Map<String, Object> summary = Fields.of(
-                "status",
-                errors > 0 ? "unhealthy" : issues.isEmpty() ? "healthy" : "degraded",
-                "brokers",
-                image.brokers().size(),
-                "running",
-                image.brokers().stream().filter(broker -> !broker.fenced()).count(),
-                "controller",
-                leader,
-                "errors",
-                errors,
-                "warnings",
-                issues.size() - errors);
+                        "status", errors > 0 ? "unhealthy" : issues.isEmpty() ? "healthy" : "degraded")
+                .with("brokers", image.brokers().size())
+                .with(
+                        "running",
+                        image.brokers().stream()
+                                .filter(broker -> !broker.fenced())
+                                .count())
+                .with("controller", leader)
+                .with("errors", errors)
+                .with("warnings", issues.size() - errors);
         if (json()) {
             summary.put("issues", issues.stream().map(HealthCommand::fields).toList());
             print(summary);
@@ -67,7 +58,7 @@ public final class HealthCommand extends OperatorCommand {
             issues.forEach(issue -> text(
                     "  " + severity(issue) + ": " + issue.subject() + ": " + issue.message() + "; " + issue.action()));
         }
-        return errors > 0 || (strict && !issues.isEmpty()) ? ExitCode.FAILED : ExitCode.DONE;
+        failUnless(strict ? issues.isEmpty() : errors == 0);
     }
 
     /** Compares each voter with the latest response of any node, because this machine's clock may differ. */
@@ -87,16 +78,10 @@ public final class HealthCommand extends OperatorCommand {
     }
 
     private static Map<String, Object> fields(HealthIssue issue) {
-        return Fields.of(
-                "alert",
-                issue.alert().isEmpty() ? null : issue.alert(),
-                "severity",
-                severity(issue),
-                "subject",
-                issue.subject(),
-                "message",
-                issue.message(),
-                "action",
-                issue.action());
+        return Fields.of("alert", issue.alert().isEmpty() ? null : issue.alert())
+                .with("severity", severity(issue))
+                .with("subject", issue.subject())
+                .with("message", issue.message())
+                .with("action", issue.action());
     }
 }

@@ -1,9 +1,7 @@
 package io.braid.cli.log;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.inspect.InspectedCheckpoint;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.log.inspect.InspectedObject;
@@ -11,12 +9,10 @@ import io.braid.log.inspect.InspectedSegment;
 import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
 import io.braid.log.inspect.LogVisitor;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +23,7 @@ import picocli.CommandLine.Option;
         description =
                 "Print checkpoints, segments and archived objects, and with --entries or a filter, local entries too.",
         sortOptions = false)
-final class LogInspectCommand implements Callable<Integer> {
+final class LogInspectCommand extends ConsoleCommand {
 
     @Option(names = "--entries", description = "Also print the entries of each segment.")
     private boolean entries;
@@ -50,32 +46,25 @@ final class LogInspectCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options = new LogOptions();
 
-    private final Console console;
     private LogLines lines;
     private Uuid topic;
     private int number = -1;
     private long printed;
 
-    LogInspectCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws IOException {
+    protected void run() throws IOException {
         lines = new LogLines(console, options.json());
         entries |= records || partition != null || fromLsn != null || max != null;
         parsePartition();
         List<Path> directories = options.shards();
         options.locked(() -> {
             for (Path directory : directories) {
-                Map<String, Object> line = new LinkedHashMap<>();
-                line.put("shard", directory.getFileName().toString());
-                line.put("directory", directory.toString());
-                lines.print("shard", line);
+                lines.print(
+                        "shard",
+                        Fields.of("shard", directory.getFileName().toString()).with("directory", directory.toString()));
                 LogInspection.inspect(directory, new PrintingVisitor());
             }
         });
-        return ExitCode.DONE;
     }
 
     private void parsePartition() {
@@ -103,42 +92,42 @@ final class LogInspectCommand implements Callable<Integer> {
     private final class PrintingVisitor implements LogVisitor {
         @Override
         public void onCheckpoint(InspectedCheckpoint checkpoint) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("file", name(checkpoint.file()));
-            line.put("lsn", checkpoint.lsn());
-            line.put("partitions", checkpoint.partitions());
-            line.put("producers", checkpoint.producers());
-            line.put("leaderEpochs", checkpoint.leaderEpochs());
-            line.put("bytes", checkpoint.fileBytes());
-            lines.print("checkpoint", line);
+            lines.print(
+                    "checkpoint",
+                    Fields.of("file", name(checkpoint.file()))
+                            .with("lsn", checkpoint.lsn())
+                            .with("partitions", checkpoint.partitions())
+                            .with("producers", checkpoint.producers())
+                            .with("leaderEpochs", checkpoint.leaderEpochs())
+                            .with("bytes", checkpoint.fileBytes()));
         }
 
         @Override
         public void onManifest(Path file, long next, int rewrittenSegments) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("file", name(file));
-            line.put("next", next);
-            line.put("rewrittenSegments", rewrittenSegments);
-            lines.print("manifest", line);
+            lines.print(
+                    "manifest",
+                    Fields.of("file", name(file)).with("next", next).with("rewrittenSegments", rewrittenSegments));
         }
 
         @Override
         public void onArchive(String catalog, long endLsn, long frontierLsn) {
-            lines.print("archive", Fields.of("catalog", catalog, "endLsn", endLsn, "frontierLsn", frontierLsn));
+            lines.print(
+                    "archive",
+                    Fields.of("catalog", catalog).with("endLsn", endLsn).with("frontierLsn", frontierLsn));
         }
 
         @Override
         public void onObject(InspectedObject object) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("name", object.name());
-            line.put("compacted", object.compacted());
-            line.put("inUse", object.inUse());
-            line.put("firstLsn", object.firstLsn());
-            line.put("endLsn", object.endLsn());
-            line.put("storedBytes", object.storedBytes());
-            line.put("dataBytes", object.dataBytes());
-            line.put("indexBytes", object.indexBytes());
-            lines.print("object", line);
+            lines.print(
+                    "object",
+                    Fields.of("name", object.name())
+                            .with("compacted", object.compacted())
+                            .with("inUse", object.inUse())
+                            .with("firstLsn", object.firstLsn())
+                            .with("endLsn", object.endLsn())
+                            .with("storedBytes", object.storedBytes())
+                            .with("dataBytes", object.dataBytes())
+                            .with("indexBytes", object.indexBytes()));
         }
 
         @Override
@@ -154,30 +143,30 @@ final class LogInspectCommand implements Callable<Integer> {
 
         @Override
         public void onSegment(InspectedSegment segment) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("file", name(segment.file()));
-            line.put("state", segment.state());
-            line.put("ordinal", segment.ordinal());
-            line.put("firstLsn", segment.firstLsn());
-            line.put("endLsn", segment.endLsn());
-            line.put("entries", segment.entries());
-            line.put("batches", segment.batches());
-            line.put("records", segment.records());
-            line.put("partitions", segment.partitions());
-            line.put("bytes", segment.fileBytes());
-            line.put("liveBytes", segment.liveBytes());
-            line.put("deadBytes", segment.deadBytes());
-            line.put("problems", segment.problems());
-            lines.print("segment", line);
+            lines.print(
+                    "segment",
+                    Fields.of("file", name(segment.file()))
+                            .with("state", segment.state())
+                            .with("ordinal", segment.ordinal())
+                            .with("firstLsn", segment.firstLsn())
+                            .with("endLsn", segment.endLsn())
+                            .with("entries", segment.entries())
+                            .with("batches", segment.batches())
+                            .with("records", segment.records())
+                            .with("partitions", segment.partitions())
+                            .with("bytes", segment.fileBytes())
+                            .with("liveBytes", segment.liveBytes())
+                            .with("deadBytes", segment.deadBytes())
+                            .with("problems", segment.problems()));
         }
 
         @Override
         public void onProblem(LogProblem problem) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("file", name(problem.file()));
-            line.put("position", problem.position());
-            line.put("what", problem.what());
-            lines.print("problem", line);
+            lines.print(
+                    "problem",
+                    Fields.of("file", name(problem.file()))
+                            .with("position", problem.position())
+                            .with("what", problem.what()));
         }
 
         private String name(Path file) {

@@ -1,22 +1,19 @@
 package io.braid.cli.log;
 
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.disk.CheckedProperties;
 import io.braid.log.inspect.InspectedObject;
 import io.braid.log.inspect.InspectedSegment;
 import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
 import io.braid.log.inspect.LogVisitor;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,12 +22,11 @@ import picocli.CommandLine.Mixin;
         description = "Read the logs in full, verify all checksums, and check that segments, indexes and"
                 + " checkpoints are consistent. Prints one line per problem, and exits with 1 if there are any.",
         sortOptions = false)
-final class LogVerifyCommand implements Callable<Integer> {
+final class LogVerifyCommand extends ConsoleCommand {
 
     @Mixin
     private LogOptions options = new LogOptions();
 
-    private final Console console;
     private long shards;
     private long segments;
     private long entries;
@@ -38,12 +34,8 @@ final class LogVerifyCommand implements Callable<Integer> {
     private long bytes;
     private long problems;
 
-    LogVerifyCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws IOException {
+    protected void run() throws IOException {
         List<Path> directories = options.shards();
         options.locked(() -> {
             Optional<Path> data = options.dataDirectory();
@@ -57,7 +49,7 @@ final class LogVerifyCommand implements Callable<Integer> {
             }
         });
         printTotals();
-        return problems == 0 ? ExitCode.DONE : ExitCode.FAILED;
+        failUnless(problems == 0);
     }
 
     private void checkProperties(Path file) throws IOException {
@@ -72,12 +64,10 @@ final class LogVerifyCommand implements Callable<Integer> {
             console.line(problem.toString());
             return;
         }
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("kind", "problem");
-        line.put("file", problem.file().toString());
-        line.put("position", problem.position());
-        line.put("what", problem.what());
-        console.line(Json.of(line));
+        console.line(Json.of(Fields.of("kind", "problem")
+                .with("file", problem.file().toString())
+                .with("position", problem.position())
+                .with("what", problem.what())));
     }
 
     private void printTotals() {
@@ -87,13 +77,12 @@ final class LogVerifyCommand implements Callable<Integer> {
                     + (objects == 0 ? "" : ", " + objects + " object indexes"));
             return;
         }
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("kind", "totals");
-        line.put("problems", problems);
-        line.put("shards", shards);
-        line.put("segments", segments);
-        line.put("entries", entries);
-        line.put("bytes", bytes);
+        Fields line = Fields.of("kind", "totals")
+                .with("problems", problems)
+                .with("shards", shards)
+                .with("segments", segments)
+                .with("entries", entries)
+                .with("bytes", bytes);
         if (objects > 0) {
             line.put("objectIndexes", objects);
         }

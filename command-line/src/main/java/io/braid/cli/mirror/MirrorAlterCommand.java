@@ -2,15 +2,13 @@ package io.braid.cli.mirror;
 
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.image.SecretSettings;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,7 +20,7 @@ import picocli.CommandLine.Option;
             "--command-config replaces all client properties, and a link with credentials requires it with --from."
         },
         sortOptions = false)
-final class MirrorAlterCommand implements Callable<Integer> {
+final class MirrorAlterCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -52,14 +50,8 @@ final class MirrorAlterCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.WithSource target = new TargetOptions.WithSource();
 
-    private final Console console;
-
-    MirrorAlterCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
         if (allTopics && !prefixes.isEmpty()) {
             throw CliException.usage("specify --prefix or --all-topics, not both");
@@ -69,7 +61,7 @@ final class MirrorAlterCommand implements Callable<Integer> {
             throw CliException.usage(
                     "nothing to alter: specify --from, --command-config, --prefix, --all-topics or --rate");
         }
-        return target.call(console, client -> {
+        target.call(console, client -> {
             String current = client.mirror(link, 0).bootstrapServers();
             Optional<String> addresses = source.named().filter(given -> !given.equals(current));
             Optional<SecretSettings> settings = source.hasFile()
@@ -81,9 +73,8 @@ final class MirrorAlterCommand implements Callable<Integer> {
             }
             target.print(
                     console,
-                    Fields.of("link", link, "outcome", dryRun.outcome("altered")),
+                    Fields.of("link", link).with("outcome", dryRun.outcome("altered")),
                     dryRun.verb("alter", "altered") + " link " + link);
-            return ExitCode.DONE;
         });
     }
 }

@@ -1,14 +1,12 @@
 package io.braid.cli.mirror;
 
 import io.braid.broker.operator.AlterMirrorRequest;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.units.Units;
 import io.braid.image.MirrorLink;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +19,7 @@ import picocli.CommandLine.Option;
             "The copies are read-only until you promote them."
         },
         sortOptions = false)
-final class MirrorCreateCommand implements Callable<Integer> {
+final class MirrorCreateCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -45,12 +43,6 @@ final class MirrorCreateCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.WithSource target = new TargetOptions.WithSource();
 
-    private final Console console;
-
-    MirrorCreateCommand(Console console) {
-        this.console = console;
-    }
-
     /** Converts a rate limit, or "unlimited". Rejects 0, which could be mistaken for a pause. */
     static final class Rate implements CommandLine.ITypeConverter<Long> {
         @Override
@@ -67,18 +59,17 @@ final class MirrorCreateCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
         String addresses = source.addresses();
         AlterMirrorRequest request =
                 AlterMirrorRequest.create(link, addresses, source.settings(console, addresses), prefixes, rate);
-        return target.call(console, client -> {
+        target.call(console, client -> {
             TargetOptions.alter(console, client, request);
             target.print(
                     console,
-                    Fields.of("link", link, "outcome", "created"),
+                    Fields.of("link", link).with("outcome", "created"),
                     "created link " + link + "; follow it with braid mirror status " + link);
-            return ExitCode.DONE;
         });
     }
 }

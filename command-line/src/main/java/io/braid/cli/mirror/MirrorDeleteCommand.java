@@ -3,11 +3,9 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
-import java.util.concurrent.Callable;
+import io.braid.protocol.json.Fields;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -15,7 +13,7 @@ import picocli.CommandLine.Mixin;
         name = "delete",
         description = "Delete a link and its stored credentials. Promote or delete its topics first.",
         sortOptions = false)
-final class MirrorDeleteCommand implements Callable<Integer> {
+final class MirrorDeleteCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -26,16 +24,10 @@ final class MirrorDeleteCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.Alone target = new TargetOptions.Alone();
 
-    private final Console console;
-
-    MirrorDeleteCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
-        return target.call(console, client -> {
+        target.call(console, client -> {
             if (dryRun.isSet()) {
                 MirrorStatus.TopicCounts topics = client.mirror(link, 0).topics();
                 if (topics.total() > topics.promoted()) {
@@ -47,9 +39,8 @@ final class MirrorDeleteCommand implements Callable<Integer> {
             }
             target.print(
                     console,
-                    Fields.of("link", link, "outcome", dryRun.outcome("deleted")),
+                    Fields.of("link", link).with("outcome", dryRun.outcome("deleted")),
                     dryRun.verb("delete", "deleted") + " link " + link);
-            return ExitCode.DONE;
         });
     }
 }

@@ -1,16 +1,14 @@
 package io.braid.cli.mirror;
 
 import io.braid.broker.operator.AlterMirrorRequest;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
-import java.util.concurrent.Callable;
+import io.braid.cli.console.ConsoleCommand;
+import io.braid.protocol.json.Fields;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Pauses or resumes a link. */
-abstract class MirrorPauseCommand implements Callable<Integer> {
+abstract class MirrorPauseCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -18,12 +16,10 @@ abstract class MirrorPauseCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.Alone target = new TargetOptions.Alone();
 
-    private final Console console;
     private final Function<String, AlterMirrorRequest> request;
     private final String outcome;
 
-    private MirrorPauseCommand(Console console, Function<String, AlterMirrorRequest> request, String outcome) {
-        this.console = console;
+    private MirrorPauseCommand(Function<String, AlterMirrorRequest> request, String outcome) {
         this.request = request;
         this.outcome = outcome;
     }
@@ -36,25 +32,24 @@ abstract class MirrorPauseCommand implements Callable<Integer> {
             },
             sortOptions = false)
     static final class Pause extends MirrorPauseCommand {
-        Pause(Console console) {
-            super(console, AlterMirrorRequest::pause, "paused");
+        Pause() {
+            super(AlterMirrorRequest::pause, "paused");
         }
     }
 
     @Command(name = "resume", description = "Continue copying after a pause.", sortOptions = false)
     static final class Resume extends MirrorPauseCommand {
-        Resume(Console console) {
-            super(console, AlterMirrorRequest::resume, "resumed");
+        Resume() {
+            super(AlterMirrorRequest::resume, "resumed");
         }
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
-        return target.call(console, client -> {
+        target.call(console, client -> {
             TargetOptions.alter(console, client, request.apply(link));
-            target.print(console, Fields.of("link", link, "outcome", outcome), outcome + " link " + link);
-            return ExitCode.DONE;
+            target.print(console, Fields.of("link", link).with("outcome", outcome), outcome + " link " + link);
         });
     }
 }

@@ -13,8 +13,8 @@ import io.braid.broker.mirror.sync.SourceTopic;
 import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.console.Fields;
 import io.braid.image.MirrorLink;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -100,15 +100,14 @@ final class MirrorPlan {
                     "the link does not copy the broker settings super.users and allow.everyone.if.no.acl.found;"
                             + " compare them yourself");
         }
-        return Fields.of(
-                "topics", copied.size(),
-                "partitions", partitions,
-                "records", records,
-                "bytes", sizes.isPresent() ? bytes : null,
-                "groups", groups.size(),
-                "offsets", offsets,
-                "acls", acls,
-                "quotas", quotas);
+        return Fields.of("topics", copied.size())
+                .with("partitions", partitions)
+                .with("records", records)
+                .with("bytes", sizes.isPresent() ? bytes : null)
+                .with("groups", groups.size())
+                .with("offsets", offsets)
+                .with("acls", acls)
+                .with("quotas", quotas);
     }
 
     /** Returns the notes, most urgent first. */
@@ -170,12 +169,11 @@ final class MirrorPlan {
             partitions += topic.partitionCount();
             records = sum(records, count);
             bytes = sum(bytes, size);
-            topics.accept(Fields.of(
-                    "topic", topic.name(),
-                    "partitions", topic.partitionCount(),
-                    "records", count,
-                    "bytes", size,
-                    "settings", settings(topic)));
+            topics.accept(Fields.of("topic", topic.name())
+                    .with("partitions", topic.partitionCount())
+                    .with("records", count)
+                    .with("bytes", size)
+                    .with("settings", settings(topic)));
         }
     }
 

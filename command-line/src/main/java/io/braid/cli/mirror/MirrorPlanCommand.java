@@ -8,14 +8,13 @@ import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.Progress;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.PageApis;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.common.Uuid;
@@ -39,7 +37,7 @@ import picocli.CommandLine.Option;
                     + " topics, users and number of brokers."
         },
         sortOptions = false)
-final class MirrorPlanCommand implements Callable<Integer> {
+final class MirrorPlanCommand extends ConsoleCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Mixin
@@ -54,14 +52,8 @@ final class MirrorPlanCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.WithSource target = new TargetOptions.WithSource();
 
-    private final Console console;
-
-    MirrorPlanCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         String addresses = source.addresses();
         SourceSettings settings =
                 SourceSettings.of(addresses, source.settings(console, addresses), PermittedLogins.OF_USER);
@@ -87,7 +79,6 @@ final class MirrorPlanCommand implements Callable<Integer> {
             }
             plan.notes().forEach(this::print);
             print("total", total);
-            return ExitCode.DONE;
         } catch (SyncException e) {
             throw CliException.failed(e.getMessage());
         }
@@ -123,12 +114,11 @@ final class MirrorPlanCommand implements Callable<Integer> {
     private void print(SyncNote note) {
         target.print(
                 console,
-                Fields.of(
-                        "type", "note",
-                        "kind", note.kind().label(),
-                        "subject", note.subject(),
-                        "message", note.message(),
-                        "command", note.command()),
+                Fields.of("type", "note")
+                        .with("kind", note.kind().label())
+                        .with("subject", note.subject())
+                        .with("message", note.message())
+                        .with("command", note.command()),
                 "note: " + note.text());
     }
 }

@@ -3,17 +3,15 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.units.Units;
 import io.braid.image.Promotion;
 import io.braid.image.TopicScope;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +25,7 @@ import picocli.CommandLine.Option;
                     + " has written for mirror.promotion.quiet.ms. The promotion continues if this command ends."
         },
         sortOptions = false)
-final class MirrorPromoteCommand implements Callable<Integer> {
+final class MirrorPromoteCommand extends ConsoleCommand {
 
     private static final long POLL_MS = 200;
     private static final long PRINT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
@@ -60,18 +58,13 @@ final class MirrorPromoteCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.Alone target = new TargetOptions.Alone();
 
-    private final Console console;
     private long promotionId;
     private long deadlineNs;
     private String shown = "";
     private long shownNs = System.nanoTime();
 
-    MirrorPromoteCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
         TopicScope scope = topics.scope();
         if (timeoutSeconds < 1) {
@@ -81,21 +74,24 @@ final class MirrorPromoteCommand implements Callable<Integer> {
             throw CliException.usage("specify --force or --cancel, not both");
         }
         if (cancel) {
-            return target.call(console, client -> {
+            target.call(console, client -> {
                 // The broker warns if it has found no promotion to cancel.
                 List<String> warnings = TargetOptions.alter(
                                 console, client, AlterMirrorRequest.cancelPromotion(link, scope))
                         .warnings();
-                if (!warnings.isEmpty()) {
-                    return print("unchanged", "canceled nothing", List.of());
+                if (warnings.isEmpty()) {
+                    print("canceled", "canceled the promotion of " + ScopeOptions.describe(scope), List.of());
+                } else {
+                    print("unchanged", "canceled nothing", List.of());
                 }
-                return print("canceled", "canceled the promotion of " + ScopeOptions.describe(scope), List.of());
             });
+            return;
         }
         deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (true) {
             try {
-                return target.call(console, client -> promote(client, link, scope));
+                target.call(console, client -> promote(client, link, scope));
+                return;
             } catch (CliException e) {
                 // The promotion survives the failure of a broker, so the command connects again.
                 if (promotionId == 0 || !(e.getCause() instanceof IOException)) {
@@ -106,14 +102,16 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         }
     }
 
-    private int promote(OperatorClient client, String link, TopicScope scope) throws IOException, InterruptedException {
+    private void promote(OperatorClient client, String link, TopicScope scope)
+            throws IOException, InterruptedException {
         if (promotionId == 0) {
             StatusLines.driver(client.mirror(link, 0)).notes().forEach(note -> console.error(StatusLines.text(note)));
             promotionId = TargetOptions.alter(console, client, AlterMirrorRequest.promote(link, scope, force))
                     .promotionId();
         }
         if (promotionId == 0) {
-            return print("promoted", "already promoted: " + ScopeOptions.describe(scope), List.of());
+            print("promoted", "already promoted: " + ScopeOptions.describe(scope), List.of());
+            return;
         }
         for (long seenNs = System.nanoTime(); System.nanoTime() - seenNs < MAX_ABSENCE_NS; ) {
             MirrorStatus status = client.mirror(link, 0);
@@ -121,10 +119,11 @@ final class MirrorPromoteCommand implements Callable<Integer> {
             if (promotion.isEmpty()) {
                 awaitNextPoll(shown);
             } else if (promotion.get().done()) {
-                return print(
+                print(
                         "promoted",
                         StatusLines.progress(status, promotion.get()) + "; clients can now write here",
                         promotion.get().report());
+                return;
             } else {
                 awaitNextPoll(StatusLines.progress(status, promotion.get()));
                 seenNs = System.nanoTime();
@@ -147,11 +146,11 @@ final class MirrorPromoteCommand implements Callable<Integer> {
         Thread.sleep(POLL_MS);
     }
 
-    private int print(String outcome, String text, List<String> report) {
-        target.print(console, Fields.of("link", name.get(), "outcome", outcome, "report", report), text);
+    private void print(String outcome, String text, List<String> report) {
+        target.print(
+                console, Fields.of("link", name.get()).with("outcome", outcome).with("report", report), text);
         if (!target.json()) {
             report.forEach(sentence -> console.line("  " + sentence));
         }
-        return ExitCode.DONE;
     }
 }

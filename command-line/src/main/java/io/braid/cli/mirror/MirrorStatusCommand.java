@@ -3,10 +3,8 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.protocol.json.Json;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +16,7 @@ import picocli.CommandLine.Option;
             "Exits with 0 only if this cluster has all topics, records and group offsets that the link has seen at the source."
         },
         sortOptions = false)
-final class MirrorStatusCommand implements Callable<Integer> {
+final class MirrorStatusCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -32,19 +30,13 @@ final class MirrorStatusCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.Alone target = new TargetOptions.Alone();
 
-    private final Console console;
-
-    MirrorStatusCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
         if (partitions < 0 || partitions > DescribeMirrorsRequest.MAX_PARTITIONS) {
             throw CliException.usage("--partitions must be from 0 to " + DescribeMirrorsRequest.MAX_PARTITIONS);
         }
-        return target.call(console, client -> {
+        target.call(console, client -> {
             MirrorStatus status = client.mirror(link, partitions);
             if (target.json()) {
                 console.line(Json.of(StatusLines.document(status)));
@@ -52,10 +44,8 @@ final class MirrorStatusCommand implements Callable<Integer> {
                 StatusLines.lines(status, System.currentTimeMillis()).forEach(console::line);
             }
             if (!status.problems().isEmpty()) {
-                console.error("the copy is incomplete: " + String.join("; ", status.problems()));
-                return ExitCode.FAILED;
+                fail("the copy is incomplete: " + String.join("; ", status.problems()));
             }
-            return ExitCode.DONE;
         });
     }
 }

@@ -4,19 +4,17 @@ import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.Progress;
 import io.braid.cli.mirror.verify.Difference;
 import io.braid.cli.mirror.verify.Totals;
 import io.braid.cli.mirror.verify.Verification;
 import io.braid.cli.units.Units;
 import io.braid.image.TopicScope;
+import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Option;
                     + " difference of each partition, and exits with 0 only if it read everything and found none."
         },
         sortOptions = false)
-final class MirrorVerifyCommand implements Callable<Integer> {
+final class MirrorVerifyCommand extends ConsoleCommand {
 
     @Mixin
     private LinkName name = new LinkName();
@@ -50,20 +48,14 @@ final class MirrorVerifyCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions.WithSource target = new TargetOptions.WithSource();
 
-    private final Console console;
-
-    MirrorVerifyCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         String link = name.get();
         TopicScope scope = topics.scope();
         if (waitSeconds < 0) {
             throw CliException.usage("--wait must not be negative");
         }
-        return target.call(console, client -> {
+        target.call(console, client -> {
             MirrorStatus status = client.mirror(link, DescribeMirrorsRequest.MAX_PARTITIONS);
             ClientOptions original = source.client(source.named().orElse(status.bootstrapServers()));
             Duration wait = Duration.ofSeconds(status.state() == MirrorStatus.State.PAUSED ? 0 : waitSeconds);
@@ -73,24 +65,23 @@ final class MirrorVerifyCommand implements Callable<Integer> {
                     Verification verification = new Verification(original, target.client(), wait, report)) {
                 totals = new LinkTopics(client, status, scope, wait, verification, report).verify(original);
             }
-            return summarize(link, totals, report.differences);
+            summarize(link, totals, report.differences);
         });
     }
 
-    private int summarize(String link, Totals totals, long differences) {
+    private void summarize(String link, Totals totals, long differences) {
         if (totals.topics() == 0 && differences == 0) {
             throw CliException.failed("nothing was compared, because no topic of link " + link
                     + " matches; check the selection and your permissions on both clusters");
         }
-        Map<String, Object> fields = Fields.of(
-                "link", link,
-                "topics", totals.topics(),
-                "partitions", totals.partitions(),
-                "equal-records", totals.records(),
-                "compacted-records", totals.compacted(),
-                "differences", differences);
+        Map<String, Object> fields = Fields.of("link", link)
+                .with("topics", totals.topics())
+                .with("partitions", totals.partitions())
+                .with("equal-records", totals.records())
+                .with("compacted-records", totals.compacted())
+                .with("differences", differences);
         target.print(console, fields, Fields.text(fields));
-        return differences == 0 ? ExitCode.DONE : ExitCode.FAILED;
+        failUnless(differences == 0);
     }
 
     /** Prints the differences and the progress. */
@@ -102,11 +93,10 @@ final class MirrorVerifyCommand implements Callable<Integer> {
         @Override
         public void onDifference(Difference difference) {
             differences++;
-            Map<String, Object> fields = Fields.of(
-                    "topic", difference.topic(),
-                    "partition", StatusLines.known(difference.partition()),
-                    "offset", StatusLines.known(difference.offset()),
-                    "difference", difference.kind().name().toLowerCase(Locale.ROOT));
+            Map<String, Object> fields = Fields.of("topic", difference.topic())
+                    .with("partition", StatusLines.known(difference.partition()))
+                    .with("offset", StatusLines.known(difference.offset()))
+                    .with("difference", difference.kind().name().toLowerCase(Locale.ROOT));
             String text = Fields.text(fields) + ": " + difference.message();
             fields.put("message", difference.message());
             progress.close();

@@ -5,17 +5,15 @@ import io.braid.broker.link.MirrorActivity.Note;
 import io.braid.broker.link.MirrorActivity.Partition;
 import io.braid.broker.link.MirrorActivity.Totals;
 import io.braid.broker.link.MirrorStatus;
-import io.braid.cli.console.Fields;
 import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.TopicScope;
+import io.braid.protocol.json.Fields;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Formats the status of a link as fields and as text. Stateless. */
 final class StatusLines {
@@ -25,29 +23,29 @@ final class StatusLines {
     /** Returns the fields of a link's first line. A lag of 0 is unknown until every partition has been checked. */
     static Map<String, Object> summary(MirrorStatus link) {
         Totals totals = link.activity().totals();
-        return Fields.of(
-                "link", link.name(),
-                "state", link.state().label(),
-                "from", link.bootstrapServers(),
-                "prefixes", link.prefixes(),
-                "topics", link.topics().total(),
-                "promoted-topics", link.topics().promoted(),
-                "partitions", link.topics().partitions(),
-                "stopped-partitions", totals.stoppedPartitions(),
-                "lag-records", totals.complete() || totals.lagRecords() > 0 ? totals.lagRecords() : null,
-                "lag-seconds", totals.complete() || totals.lagMs() > 0 ? seconds(totals.lagMs()) : null);
+        return Fields.of("link", link.name())
+                .with("state", link.state().label())
+                .with("from", link.bootstrapServers())
+                .with("prefixes", link.prefixes())
+                .with("topics", link.topics().total())
+                .with("promoted-topics", link.topics().promoted())
+                .with("partitions", link.topics().partitions())
+                .with("stopped-partitions", totals.stoppedPartitions())
+                .with("lag-records", totals.complete() || totals.lagRecords() > 0 ? totals.lagRecords() : null)
+                .with("lag-seconds", totals.complete() || totals.lagMs() > 0 ? seconds(totals.lagMs()) : null);
     }
 
     private static Map<String, Object> details(MirrorStatus link) {
         Totals totals = link.activity().totals();
-        return Fields.of(
-                "source-cluster", link.sourceClusterId(),
-                "bytes-per-second-limit", link.bytesPerSecond() == MirrorLink.UNLIMITED ? null : link.bytesPerSecond(),
-                "copied-records", totals.copiedRecords(),
-                "copied-bytes", totals.copiedBytes(),
-                "failing-partitions", totals.failingPartitions(),
-                "all-checked", totals.complete(),
-                "driver", known(link.driver()));
+        return Fields.of("source-cluster", link.sourceClusterId())
+                .with(
+                        "bytes-per-second-limit",
+                        link.bytesPerSecond() == MirrorLink.UNLIMITED ? null : link.bytesPerSecond())
+                .with("copied-records", totals.copiedRecords())
+                .with("copied-bytes", totals.copiedBytes())
+                .with("failing-partitions", totals.failingPartitions())
+                .with("all-checked", totals.complete())
+                .with("driver", known(link.driver()));
     }
 
     /** Returns the entire status as one JSON object. */
@@ -55,30 +53,29 @@ final class StatusLines {
         Driver driver = driver(link);
         Map<String, Object> fields = summary(link);
         fields.putAll(details(link));
-        fields.putAll(Fields.of(
-                "topics-synced-ms",
-                known(driver.topicsSyncedMs()),
-                "offsets-synced-ms",
-                known(driver.offsetsSyncedMs()),
-                "errors",
-                link.activity().errors(),
-                "problems",
-                link.problems(),
-                "promotions",
-                link.promotions().stream().map(each -> fields(link, each)).toList(),
-                "partition-states",
-                link.activity().partitions().stream().map(StatusLines::document).toList(),
-                "notes",
-                driver.notes().stream().map(StatusLines::fields).toList(),
-                "omitted-notes",
-                driver.omittedNotes()));
+        fields.putAll(Fields.of("topics-synced-ms", known(driver.topicsSyncedMs()))
+                .with("offsets-synced-ms", known(driver.offsetsSyncedMs()))
+                .with("errors", link.activity().errors())
+                .with("problems", link.problems())
+                .with(
+                        "promotions",
+                        link.promotions().stream()
+                                .map(each -> fields(link, each))
+                                .toList())
+                .with(
+                        "partition-states",
+                        link.activity().partitions().stream()
+                                .map(StatusLines::document)
+                                .toList())
+                .with("notes", driver.notes().stream().map(StatusLines::fields).toList())
+                .with("omitted-notes", driver.omittedNotes()));
         return fields;
     }
 
     /** Returns the entire status as text. */
     static List<String> lines(MirrorStatus link, long nowMs) {
         Driver driver = driver(link);
-        List<String> lines = new ArrayList<>(List.of(text(summary(link)), "  " + text(details(link))));
+        List<String> lines = new ArrayList<>(List.of(Fields.text(summary(link)), "  " + Fields.text(details(link))));
         if (link.state() != MirrorStatus.State.PROMOTED) {
             lines.add("  topics synced " + ago(driver.topicsSyncedMs(), nowMs) + ", group offsets "
                     + ago(driver.offsetsSyncedMs(), nowMs));
@@ -89,7 +86,7 @@ final class StatusLines {
             promotion.report().forEach(sentence -> lines.add("    " + sentence));
         }
         for (Partition partition : link.activity().partitions()) {
-            lines.add("  " + text(fields(partition)));
+            lines.add("  " + Fields.text(fields(partition)));
             if (!partition.problem().isEmpty()) {
                 lines.add((partition.stopped() ? "    stopped: " : "    retrying: ") + partition.problem());
             }
@@ -122,47 +119,35 @@ final class StatusLines {
 
     static Map<String, Object> fields(MirrorStatus link, Promotion promotion) {
         TopicScope scope = promotion.scope();
-        return Fields.of(
-                "prefix", scope.prefixed() ? scope.name() : null,
-                "topic", scope.prefixed() ? null : scope.name(),
-                "forced", promotion.forced(),
-                "phase", phase(promotion),
-                "waiting-for", orNull(waitingFor(link, promotion)),
-                "report", promotion.report());
+        return Fields.of("prefix", scope.prefixed() ? scope.name() : null)
+                .with("topic", scope.prefixed() ? null : scope.name())
+                .with("forced", promotion.forced())
+                .with("phase", phase(promotion))
+                .with("waiting-for", orNull(waitingFor(link, promotion)))
+                .with("report", promotion.report());
     }
 
     private static Map<String, Object> fields(Partition partition) {
         boolean known = partition.endOffset() >= 0 && partition.sourceEndOffset() >= 0;
-        return Fields.of(
-                "topic", partition.topic(),
-                "partition", known(partition.partition()),
-                "end", known(partition.endOffset()),
-                "source-end", known(partition.sourceEndOffset()),
-                "lag-records", known ? partition.lagRecords() : null,
-                "lag-seconds", partition.stopped() ? null : seconds(partition.lagMs()));
+        return Fields.of("topic", partition.topic())
+                .with("partition", known(partition.partition()))
+                .with("end", known(partition.endOffset()))
+                .with("source-end", known(partition.sourceEndOffset()))
+                .with("lag-records", known ? partition.lagRecords() : null)
+                .with("lag-seconds", partition.stopped() ? null : seconds(partition.lagMs()));
     }
 
     private static Map<String, Object> document(Partition partition) {
         Map<String, Object> fields = fields(partition);
-        fields.putAll(Fields.of("fault", orNull(partition.fault()), "problem", orNull(partition.problem())));
+        fields.putAll(Fields.of("fault", orNull(partition.fault())).with("problem", orNull(partition.problem())));
         return fields;
     }
 
     private static Map<String, Object> fields(Note note) {
-        return Fields.of(
-                "kind", note.kind(),
-                "subject", orNull(note.subject()),
-                "message", note.message(),
-                "command", orNull(note.command()));
-    }
-
-    /** Formats fields as {@code name=value} pairs, with commas between the elements of a list. */
-    static String text(Map<String, Object> fields) {
-        Map<String, Object> flat = new LinkedHashMap<>(fields);
-        flat.replaceAll((name, value) -> value instanceof List<?> list
-                ? orNull(list.stream().map(String::valueOf).collect(Collectors.joining(",")))
-                : value);
-        return Fields.text(flat);
+        return Fields.of("kind", note.kind())
+                .with("subject", orNull(note.subject()))
+                .with("message", note.message())
+                .with("command", orNull(note.command()));
     }
 
     static Driver driver(MirrorStatus link) {

@@ -84,9 +84,9 @@ abstract class TargetOptions {
         return ClientOptions.of(bootstrap, security(), json);
     }
 
-    /** Connects to the cluster, runs the work, and returns its exit code. */
-    int call(Console console, OperatorSession.Work work) throws InterruptedException {
-        return new OperatorSession(bootstrap, security()).call(console, TIMEOUT, work);
+    /** Connects to the cluster and runs the work. */
+    void call(Console console, OperatorSession.Work work) throws InterruptedException {
+        new OperatorSession(bootstrap, security()).call(console, TIMEOUT, work);
     }
 
     /** Sends a change, and prints the broker's warnings. */

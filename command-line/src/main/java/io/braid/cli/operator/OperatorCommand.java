@@ -1,50 +1,65 @@
 package io.braid.cli.operator;
 
+import io.braid.cli.connection.BootstrapOption;
+import io.braid.cli.connection.Endpoint;
+import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
+import io.braid.cli.units.Units;
 import io.braid.controller.CommandResult;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Base class of the commands that use the operator API. */
-public abstract class OperatorCommand implements Callable<Integer> {
+@Command(sortOptions = false)
+public abstract class OperatorCommand extends ConsoleCommand {
     @Mixin
-    private OperatorOptions options = new OperatorOptions();
+    private BootstrapOption bootstrap = new BootstrapOption();
 
-    private final Console console;
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            converter = Units.Seconds.class,
+            defaultValue = "10",
+            description = "How long to wait for a response. Default: 10.")
+    private int timeoutSeconds;
 
-    protected OperatorCommand(Console console) {
-        this.console = console;
-    }
+    @Mixin
+    private SecurityOptions security = new SecurityOptions(Endpoint.BROKERS, () -> bootstrap.isGiven());
+
+    @Option(names = "--json", description = "Print JSON, one object per line.")
+    private boolean json;
 
     @Override
-    public final Integer call() throws InterruptedException {
+    protected final void run() throws InterruptedException {
         check();
-        OptionalInt code = runWithoutCluster(console);
-        return code.isPresent() ? code.getAsInt() : options.call(console, this::run);
+        if (runWithoutCluster()) {
+            return;
+        }
+        if (timeoutSeconds < 1) {
+            throw CliException.usage("--timeout must be at least 1");
+        }
+        new OperatorSession(bootstrap, security).call(console, Duration.ofSeconds(timeoutSeconds), this::run);
     }
 
-    /** Runs the command and returns its exit code, if its options need no connection. */
-    protected OptionalInt runWithoutCluster(Console console) {
-        return OptionalInt.empty();
+    protected abstract void run(OperatorClient client) throws IOException, InterruptedException;
+
+    /** Runs the command and returns true, if its options need no connection. */
+    protected boolean runWithoutCluster() {
+        return false;
     }
 
     /** Validates the options before connecting. Throws a {@link CliException} if they are invalid. */
     protected void check() {}
 
-    /** Runs the command and returns its exit code. */
-    protected abstract int run(OperatorClient client) throws IOException, InterruptedException;
-
     protected boolean json() {
-        return options.json();
+        return json;
     }
 
     protected void text(String line) {
@@ -60,42 +75,17 @@ public abstract class OperatorCommand implements Callable<Integer> {
     }
 
     /** Prints one object as JSON or as {@code key=value} pairs. */
-    public void print(Map<String, Object> line) {
-        console.line(
-                options.json()
-                        ? Json.of(line)
-                        : line.entrySet().stream()
-                                .map(entry -> entry.getKey() + "=" + plain(entry.getValue()))
-                                .collect(Collectors.joining(" ")));
+    public void print(Map<String, ?> fields) {
+        print(fields, Fields.text(fields));
     }
 
-    private static String plain(Object value) {
-        return value instanceof List<?> list
-                ? list.isEmpty() ? "-" : list.stream().map(String::valueOf).collect(Collectors.joining(","))
-                : String.valueOf(value);
+    /** Prints a result: the fields with {@code --json}, and otherwise the text. */
+    protected void print(Map<String, ?> fields, String text) {
+        console.line(json ? Json.of(fields) : text);
     }
 
-    /** Prints the outcome of a change to a broker. */
-    protected void outcome(String description, int broker) {
-        if (json()) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("broker", broker);
-            line.put("outcome", description);
-            print(line);
-        } else {
-            text(description + " broker " + broker);
-        }
-    }
-
-    /** Prints the failed items and returns the exit code. */
-    protected int failures(CommandResult result) {
-        int code = ExitCode.DONE;
-        for (CommandResult.Item item : result.items()) {
-            if (!item.ok()) {
-                problem(item.message());
-                code = ExitCode.FAILED;
-            }
-        }
-        return code;
+    /** Fails the command for each rejected item. */
+    protected void report(CommandResult result) {
+        result.items().stream().filter(item -> !item.ok()).forEach(item -> fail(item.message()));
     }
 }

@@ -17,19 +17,18 @@ public record OperatorSession(BootstrapOption bootstrap, SecurityOptions securit
     /** An action that uses the client. */
     @FunctionalInterface
     public interface Work {
-        int with(OperatorClient client) throws IOException, InterruptedException;
+        void with(OperatorClient client) throws IOException, InterruptedException;
     }
 
     /**
      * Connects to the cluster and runs the work.
      *
-     * @return the exit code
      * @throws CliException if the cluster rejects a request or does not respond
      */
-    public int call(Console console, Duration timeout, Work work) throws InterruptedException {
+    public void call(Console console, Duration timeout, Work work) throws InterruptedException {
         security.warnOfUnused(console);
         try (OperatorClient client = OperatorClient.connect(brokers(), timeout, security.forBraid(Map.of()))) {
-            return work.with(client);
+            work.with(client);
         } catch (IOException e) {
             String advice = e.getMessage().startsWith("cannot connect") ? bootstrap.advice(security, Map.of()) : "";
             throw CliException.failed(mismatch().orElse(e.getMessage() + advice), e);

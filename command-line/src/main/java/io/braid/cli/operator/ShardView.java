@@ -6,9 +6,9 @@ import io.braid.cli.console.CliException;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,14 +83,13 @@ public final class ShardView {
 
     /** Returns the output fields of a shard. */
     public Map<String, Object> line(ShardImage shard) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("shard", shard.id());
-        line.put("pool", shard.poolId());
-        line.put("leader", shard.leader());
-        line.put("epoch", shard.leaderEpoch());
-        line.put("replicas", shard.replicas());
-        line.put("isr", shard.isr());
-        line.put("bytes", bytes(shard));
+        Fields line = Fields.of("shard", shard.id())
+                .with("pool", shard.poolId())
+                .with("leader", shard.leader())
+                .with("epoch", shard.leaderEpoch())
+                .with("replicas", shard.replicas())
+                .with("isr", shard.isr())
+                .with("bytes", bytes(shard));
         if (seconds > 0) {
             line.put("bytes-per-second", Math.round(rate(shard)));
         }

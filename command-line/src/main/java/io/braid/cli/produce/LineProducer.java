@@ -5,6 +5,7 @@ import io.braid.cli.console.Failure;
 import io.braid.client.RecordHeader;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -139,16 +140,12 @@ final class LineProducer {
     private static Map<String, Object> summary(String topic, Totals totals) {
         Map<String, Object> partitions = new LinkedHashMap<>();
         totals.acknowledged.forEach((id, range) -> {
-            Map<String, Object> offsets = new LinkedHashMap<>();
-            offsets.put("first", range.first());
-            offsets.put("last", range.last());
+            Fields offsets = Fields.of("first", range.first()).with("last", range.last());
             partitions.put(Integer.toString(id), offsets);
         });
-        Map<String, Object> summary = new LinkedHashMap<>();
-        summary.put("topic", topic);
-        summary.put("records", totals.records);
-        summary.put("bytes", totals.bytes);
-        summary.put("partitions", partitions);
-        return summary;
+        return Fields.of("topic", topic)
+                .with("records", totals.records)
+                .with("bytes", totals.bytes)
+                .with("partitions", partitions);
     }
 }

@@ -1,9 +1,7 @@
 package io.braid.cli.produce;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.settings.KafkaSettings;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
@@ -17,7 +15,6 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,9 +31,8 @@ import picocli.CommandLine.Parameters;
             "Text that starts with a byte order mark (UTF-8 or UTF-16) is converted to UTF-8, without the mark and"
                     + " without carriage returns before newlines. Bytes that are not text are stored unchanged. Use --raw"
                     + " for binary data, which can resemble marked text."
-        },
-        sortOptions = false)
-public final class ProduceCommand implements Callable<Integer> {
+        })
+public final class ProduceCommand extends ClientCommand {
 
     private static final int MAX_LINE_BYTES = 64 << 20;
     private static final int MAX_REQUEST_BYTES = MAX_LINE_BYTES + (1 << 20);
@@ -92,17 +88,8 @@ public final class ProduceCommand implements Callable<Integer> {
     @Mixin
     private DelayOptions delay = new DelayOptions();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    public ProduceCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws IOException {
+    protected void run() throws IOException {
         LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
         InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
         LineReader lines = new LineReader(in, MAX_LINE_BYTES);
@@ -122,7 +109,6 @@ public final class ProduceCommand implements Callable<Integer> {
             sender.sendAll(lines);
             print(sender);
         }
-        return ExitCode.DONE;
     }
 
     private LineFormat format() {

@@ -1,8 +1,7 @@
 package io.braid.cli.profiles;
 
 import io.braid.cli.connection.Profiles;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,27 +9,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
 /** Base class of the commands that read or change the user's profiles. */
-abstract class ProfileCommand implements Callable<Integer> {
+abstract class ProfileCommand extends ConsoleCommand {
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
-    private final Console console;
-
-    ProfileCommand(Console console) {
-        this.console = console;
-    }
-
     abstract void run(Profiles profiles) throws IOException;
 
     @Override
-    public final Integer call() throws IOException {
+    protected void run() throws IOException {
         run(Profiles.ofUser());
-        return ExitCode.DONE;
     }
 
     void print(Map<String, Object> fields, String... text) {

@@ -2,9 +2,8 @@ package io.braid.cli.profiles;
 
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.Fields;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,19 +21,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "profiles",
         description = "Store the addresses and credentials of clusters under names, for --profile.",
-        synopsisSubcommandLabel = "COMMAND")
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            ProfilesSetCommand.class,
+            ProfilesCommand.Use.class,
+            ProfilesCommand.ListAll.class,
+            ProfilesCommand.Describe.class,
+            ProfilesCommand.Delete.class
+        })
 public final class ProfilesCommand {
 
     private ProfilesCommand() {}
-
-    public static CommandLine line(Console console) {
-        return new CommandLine(new ProfilesCommand())
-                .addSubcommand(new ProfilesSetCommand(console))
-                .addSubcommand(new Use(console))
-                .addSubcommand(new ListAll(console))
-                .addSubcommand(new Describe(console))
-                .addSubcommand(new Delete(console));
-    }
 
     @Command(name = "use", description = "Select the profile for commands that name no cluster.")
     static final class Use extends ProfileCommand {
@@ -45,10 +41,6 @@ public final class ProfilesCommand {
 
         @Option(names = "--none", description = "Use the local node again.")
         private boolean none;
-
-        Use(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Profiles profiles) throws IOException {
@@ -65,16 +57,12 @@ public final class ProfilesCommand {
                                 !System.getenv().getOrDefault(variable, "").isEmpty())
                         .forEach(variable -> warn(variable + " takes precedence over the current profile; unset it"));
             }
-            print(Fields.of("profile", name, "outcome", "selected"), none ? "using no profile" : "using " + name);
+            print(Fields.of("profile", name).with("outcome", "selected"), none ? "using no profile" : "using " + name);
         }
     }
 
     @Command(name = "list", description = "List the profiles with their brokers.")
     static final class ListAll extends ProfileCommand {
-
-        ListAll(Console console) {
-            super(console);
-        }
 
         @Override
         void run(Profiles profiles) {
@@ -82,7 +70,7 @@ public final class ProfilesCommand {
             for (String name : profiles.names()) {
                 String brokers = Profiles.read(profiles.file(name)).get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
                 Map<String, Object> fields =
-                        Fields.of("profile", name, "bootstrap", brokers, "current", name.equals(current));
+                        Fields.of("profile", name).with("bootstrap", brokers).with("current", name.equals(current));
                 print(fields, Fields.text(fields));
             }
         }
@@ -97,10 +85,6 @@ public final class ProfilesCommand {
         @Parameters(paramLabel = "NAME", description = "The profile name.")
         private String name;
 
-        Describe(Console console) {
-            super(console);
-        }
-
         @Override
         void run(Profiles profiles) {
             Path file = profiles.existing(name);
@@ -108,7 +92,7 @@ public final class ProfilesCommand {
             properties.replaceAll((key, value) ->
                     SECRET.matcher(key).find() ? "(hidden)" : value.replaceAll("://[^/@,]*@", "://(hidden)@"));
             print(
-                    Fields.of("profile", name, "file", file.toString(), "properties", properties),
+                    Fields.of("profile", name).with("file", file.toString()).with("properties", properties),
                     Stream.concat(
                                     Stream.of("profile=" + name + " file=" + file),
                                     properties.entrySet().stream().map(property -> "  " + property))
@@ -125,10 +109,6 @@ public final class ProfilesCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        Delete(Console console) {
-            super(console);
-        }
-
         @Override
         void run(Profiles profiles) throws IOException {
             Path file = profiles.existing(name);
@@ -139,7 +119,7 @@ public final class ProfilesCommand {
                 Files.delete(file);
             }
             print(
-                    Fields.of("profile", name, "outcome", dryRun.outcome("deleted")),
+                    Fields.of("profile", name).with("outcome", dryRun.outcome("deleted")),
                     dryRun.verb("delete", "deleted") + " " + name);
         }
     }

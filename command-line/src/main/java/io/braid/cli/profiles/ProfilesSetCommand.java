@@ -3,8 +3,7 @@ package io.braid.cli.profiles;
 import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.Fields;
+import io.braid.protocol.json.Fields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,10 +56,6 @@ final class ProfilesSetCommand extends ProfileCommand {
     @Option(names = "--delete-property", paramLabel = "KEY", description = "Remove a property.")
     private List<String> deleted = new ArrayList<>();
 
-    ProfilesSetCommand(Console console) {
-        super(console);
-    }
-
     @Override
     void run(Profiles profiles) throws IOException {
         Path file = profiles.file(name);
@@ -84,7 +79,7 @@ final class ProfilesSetCommand extends ProfileCommand {
                 : value);
         replace(file, format(properties));
         String outcome = exists ? "updated" : "created";
-        print(Fields.of("profile", name, "outcome", outcome), outcome + " " + name);
+        print(Fields.of("profile", name).with("outcome", outcome), outcome + " " + name);
     }
 
     /** Formats the properties in ASCII, which Kafka's tools can also read, sorted and without a timestamp. */

@@ -1,21 +1,19 @@
 package io.braid.cli.queues;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.Failure;
 import io.braid.cli.groups.GroupCatalog;
 import io.braid.cli.groups.GroupsClient;
+import io.braid.protocol.json.Fields;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,9 +24,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Delete share groups that have no members, including their queues.",
             "The records and the groups' settings remain."
-        },
-        sortOptions = false)
-final class QueuesDeleteCommand implements Callable<Integer> {
+        })
+final class QueuesDeleteCommand extends ClientCommand {
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "The group ids.")
     private Set<String> groups = new LinkedHashSet<>();
 
@@ -44,33 +41,23 @@ final class QueuesDeleteCommand implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    QueuesDeleteCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
-        try (GroupsClient client = GroupsClient.connect(console, options);
-                GroupCatalog catalog = client.openCatalog()) {
+    protected void run() {
+        Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
+        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             for (String group : groups) {
                 try {
                     check(catalog, group);
-                    delete(client.admin(), group);
+                    delete(admin, group);
                     print(group, dryRun.outcome("deleted"), dryRun.verb("delete", "deleted"));
                 } catch (ApiException e) {
                     if (ifExists && e instanceof GroupIdNotFoundException) {
                         print(group, "missing", "missing");
                     } else {
-                        client.onFailure("group " + group, e);
+                        fail(Failure.ofGroup(group, e));
                     }
                 }
             }
-            return client.exitCode();
         }
     }
 
@@ -79,9 +66,7 @@ final class QueuesDeleteCommand implements Callable<Integer> {
         try {
             GroupCatalog.Membership found = catalog.membership(group);
             found.checkType(group, true, "delete");
-            if (found.members() > 0) {
-                throw Errors.NON_EMPTY_GROUP.exception();
-            }
+            found.checkEmpty();
         } catch (GroupIdNotFoundException e) {
             if (dryRun.isSet()) { // otherwise the broker decides, because queues can exist without their group
                 throw e;
@@ -100,9 +85,8 @@ final class QueuesDeleteCommand implements Callable<Integer> {
     }
 
     private void print(String group, String outcome, String verb) {
-        options.print(
-                console,
-                Fields.of("group", group, "topic", topic.orElse(null), "outcome", outcome),
+        print(
+                Fields.of("group", group).with("topic", topic.orElse(null)).with("outcome", outcome),
                 verb + " " + group + topic.map(name -> " topic=" + name).orElse(""));
     }
 }

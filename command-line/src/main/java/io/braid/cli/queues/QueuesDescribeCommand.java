@@ -5,7 +5,6 @@ import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueFields;
 import io.braid.broker.share.QueueReport;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +20,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the backlog, stuck keys and problems of a share group.",
             "Partitions with a problem come first, then those with the largest backlog."
-        },
-        sortOptions = false)
+        })
 final class QueuesDescribeCommand extends ReportCommand {
     @Parameters(paramLabel = "GROUP", description = "The group id.")
     private String group = "";
@@ -36,10 +34,6 @@ final class QueuesDescribeCommand extends ReportCommand {
             description = "Show up to N each of topics, partitions and stuck keys. Default: 20.")
     private int limit = 20;
 
-    QueuesDescribeCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (limit < 1 || limit > DescribeQueuesRequest.MAX_LIMIT) {
@@ -48,7 +42,7 @@ final class QueuesDescribeCommand extends ReportCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         QueueReport report = report(client, group, topic, limit);
         QueueFields fields = new QueueFields(System.currentTimeMillis());
         if (json()) {
@@ -59,7 +53,7 @@ final class QueuesDescribeCommand extends ReportCommand {
             section("partitions", report.totals().partitions(), report.partitions(), fields::partition);
             section("stuck keys", report.totals().stuckKeys(), report.stuck(), fields::stuck);
         }
-        return finish(report.incomplete());
+        finish(report.incomplete());
     }
 
     private <T> void section(String title, long total, List<T> rows, Function<T, Map<String, Object>> fields) {

@@ -3,24 +3,19 @@ package io.braid.cli.queues;
 import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
 import io.braid.broker.share.QueueFields;
-import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "list", description = "List the share groups that have queues, with their totals.", sortOptions = false)
+@Command(name = "list", description = "List the share groups that have queues, with their totals.")
 final class QueuesListCommand extends ReportCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only groups whose ids start with this prefix.")
     private String prefix = "";
 
-    QueuesListCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         String after = "";
         String incomplete = "";
         do {
@@ -32,6 +27,6 @@ final class QueuesListCommand extends ReportCommand {
             incomplete = incomplete.isEmpty() ? page.incomplete() : incomplete;
             after = page.next();
         } while (!after.isEmpty());
-        return finish(incomplete);
+        finish(incomplete);
     }
 }

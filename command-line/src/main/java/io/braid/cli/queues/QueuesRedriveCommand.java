@@ -3,11 +3,9 @@ package io.braid.cli.queues;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RedriveQueuesResponse;
 import io.braid.broker.share.QueueReport;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -20,8 +18,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Offer a share group's dead-lettered records to it again.",
             "The records must still be in their topics. The dead-letter topic and other groups are not affected."
-        },
-        sortOptions = false)
+        })
 final class QueuesRedriveCommand extends ReportCommand {
     @Parameters(paramLabel = "GROUP", description = "The group id.")
     private String group = "";
@@ -32,25 +29,21 @@ final class QueuesRedriveCommand extends ReportCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    QueuesRedriveCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         if (dryRun.isSet()) {
             QueueReport report = report(client, group, topic, 1);
             printOutcome(report.totals().deadLetters());
-            return finish(report.incomplete());
+            finish(report.incomplete());
+            return;
         }
         printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
                 .records());
-        return ExitCode.DONE;
     }
 
     private void printOutcome(long records) {
         if (json()) {
-            print(Fields.of("group", group, "records", records, "outcome", dryRun.outcome("redriven")));
+            print(Fields.of("group", group).with("records", records).with("outcome", dryRun.outcome("redriven")));
         } else {
             text(dryRun.verb("redrive", "redrove") + " " + group + " records=" + records);
             if (records == 0) {

@@ -2,7 +2,6 @@ package io.braid.cli.queues;
 
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.groups.GroupsClient;
 import io.braid.cli.groups.ResetCommand;
 import java.util.Comparator;
@@ -20,14 +19,9 @@ import picocli.CommandLine.Command;
         description = {
             "Reset the start offsets of a share group that has no members.",
             "The queues forget their locks, retries and dead letters, and deliver every record from the new offset."
-        },
-        sortOptions = false)
+        })
 final class QueuesResetCommand extends ResetCommand {
     private static final int PARTITIONS_PER_REQUEST = 10_000;
-
-    QueuesResetCommand(Console console) {
-        super(console);
-    }
 
     @Override
     protected boolean forShareGroups() {

@@ -4,11 +4,9 @@ import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeQueuesResponse;
 import io.braid.broker.share.QueueReport;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +17,6 @@ abstract class ReportCommand extends OperatorCommand {
     /** The fields that a line of text omits while they are zero. */
     private static final List<String> USUALLY_ZERO =
             List.of("retrying", "delayed", "stuckKeys", "pendingDeadLetters", "deadLetters", "problems");
-
-    ReportCommand(Console console) {
-        super(console);
-    }
 
     /** Returns a group's report, or fails if the group has no queues. */
     static QueueReport report(OperatorClient client, String group, Optional<String> topic, int limit)
@@ -49,12 +43,10 @@ abstract class ReportCommand extends OperatorCommand {
         return Fields.text(fields);
     }
 
-    /** Reports the shards that the figures omit, if any, and returns the exit code. */
-    int finish(String incomplete) {
-        if (incomplete.isEmpty()) {
-            return ExitCode.DONE;
+    /** Fails the command if the figures omit shards. */
+    void finish(String incomplete) {
+        if (!incomplete.isEmpty()) {
+            fail("the figures are incomplete, because " + incomplete);
         }
-        problem("the figures are incomplete, because " + incomplete);
-        return ExitCode.FAILED;
     }
 }

@@ -3,50 +3,37 @@ package io.braid.cli.quorum;
 import io.braid.broker.config.InvalidValueException;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.image.ControllerImage;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that change the quorum with one request and print the outcome. */
-abstract class QuorumChangeCommand implements Callable<Integer> {
+abstract class QuorumChangeCommand extends ConsoleCommand {
 
     @Mixin
     private QuorumOptions options = new QuorumOptions();
 
-    private final Console console;
-
-    QuorumChangeCommand(Console console) {
-        this.console = console;
-    }
-
-    int change(AlterQuorumRequest request, String outcome, String next) throws InterruptedException {
+    void change(AlterQuorumRequest request, String outcome, String next) throws InterruptedException {
         AlterQuorumResponse response = options.call(console, client -> client.alter(request));
         if (options.json()) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("controller", request.nodeId());
-            line.put("outcome", outcome);
-            line.put("generation", response.generation());
-            console.line(Json.of(line));
+            console.line(Json.of(Fields.of("controller", request.nodeId())
+                    .with("outcome", outcome)
+                    .with("generation", response.generation())));
         } else {
             console.line(outcome + " controller " + request.nodeId() + next);
         }
-        return ExitCode.DONE;
     }
 
     /** Checks what the active controller checks before it removes a controller, and prints the plan. */
-    int planRemoval(int id) throws InterruptedException {
+    void planRemoval(int id) throws InterruptedException {
         List<ControllerImage> controllers =
                 options.call(console, client -> client.status()).controllers();
         if (!controllers.isEmpty() && controllers.stream().noneMatch(controller -> controller.nodeId() == id)) {
@@ -57,9 +44,8 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
         }
         console.line(
                 options.json()
-                        ? Json.of(Fields.of("controller", id, "outcome", "planned"))
+                        ? Json.of(Fields.of("controller", id).with("outcome", "planned"))
                         : "would remove controller " + id);
-        return ExitCode.DONE;
     }
 
     /** Parses {@code id@host:port} or {@code id@host:port:raft-port}. */
@@ -97,14 +83,10 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
                 description = "The controller, in the format of controller.quorum.voters.")
         private String controller;
 
-        Add(Console console) {
-            super(console);
-        }
-
         @Override
-        public Integer call() throws InterruptedException {
+        protected void run() throws InterruptedException {
             QuorumVoter voter = address(controller);
-            return change(
+            change(
                     AlterQuorumRequest.add(voter.id(), voter.host(), voter.controllerPort(), voter.raftPort()),
                     "added",
                     ": start it now");
@@ -123,15 +105,13 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        Remove(Console console) {
-            super(console);
-        }
-
         @Override
-        public Integer call() throws InterruptedException {
-            return dryRun.isSet()
-                    ? planRemoval(id(controller))
-                    : change(AlterQuorumRequest.remove(id(controller)), "removed", "");
+        protected void run() throws InterruptedException {
+            if (dryRun.isSet()) {
+                planRemoval(id(controller));
+            } else {
+                change(AlterQuorumRequest.remove(id(controller)), "removed", "");
+            }
         }
     }
 
@@ -147,12 +127,8 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
                 description = "The controller's node id, and its new address if that has changed.")
         private String controller;
 
-        Replace(Console console) {
-            super(console);
-        }
-
         @Override
-        public Integer call() throws InterruptedException {
+        protected void run() throws InterruptedException {
             AlterQuorumRequest request;
             if (controller.contains("@")) {
                 QuorumVoter voter = address(controller);
@@ -161,7 +137,7 @@ abstract class QuorumChangeCommand implements Callable<Integer> {
             } else {
                 request = AlterQuorumRequest.replace(id(controller));
             }
-            return change(request, "replaced", ": start it now");
+            change(request, "replaced", ": start it now");
         }
     }
 }

@@ -1,17 +1,14 @@
 package io.braid.cli.quorum;
 
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.image.ControllerImage;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,19 +17,13 @@ import picocli.CommandLine.Mixin;
         description = "Show the leader, the voters and their lag, the controllers that are expected to join, and"
                 + " the brokers.",
         sortOptions = false)
-final class QuorumStatusCommand implements Callable<Integer> {
+final class QuorumStatusCommand extends ConsoleCommand {
 
     @Mixin
     private QuorumOptions options = new QuorumOptions();
 
-    private final Console console;
-
-    QuorumStatusCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         QuorumStatusResponse status = options.call(console, client -> client.status());
         Map<String, Object> quorum = quorum(status);
         List<Map<String, Object>> voters =
@@ -51,62 +42,52 @@ final class QuorumStatusCommand implements Callable<Integer> {
             quorum.put("brokers", brokers);
             console.line(Json.of(quorum));
         } else {
-            console.line(text(quorum));
-            voters.forEach(voter -> console.line("  voter " + text(voter)));
-            expected.forEach(controller -> console.line("  expected " + text(controller)));
-            brokers.forEach(broker -> console.line("  broker " + text(broker)));
+            console.line(Fields.text(quorum));
+            voters.forEach(voter -> console.line("  voter " + Fields.text(voter)));
+            expected.forEach(controller -> console.line("  expected " + Fields.text(controller)));
+            brokers.forEach(broker -> console.line("  broker " + Fields.text(broker)));
         }
-        return status.info().leaderId() < 0 ? ExitCode.FAILED : ExitCode.DONE;
+        failUnless(status.info().leaderId() >= 0);
     }
 
     private static Map<String, Object> quorum(QuorumStatusResponse status) {
-        Map<String, Object> quorum = new LinkedHashMap<>();
-        quorum.put("cluster", status.member().clusterId());
-        quorum.put("leader", status.info().leaderId());
-        quorum.put("epoch", status.info().leaderEpoch());
-        quorum.put("commit", status.info().commitIndex());
-        quorum.put("metadata-version", status.member().version());
-        quorum.put("asked", status.member().nodeId());
-        return quorum;
+        return Fields.of("cluster", status.member().clusterId())
+                .with("leader", status.info().leaderId())
+                .with("epoch", status.info().leaderEpoch())
+                .with("commit", status.info().commitIndex())
+                .with("metadata-version", status.member().version())
+                .with("asked", status.member().nodeId());
     }
 
     private static Map<String, Object> voter(QuorumStatusResponse status, QuorumInfo.VoterInfo voter) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("id", voter.nodeId());
-        line.put("generation", voter.generation());
-        line.put("raft", voter.host() + ":" + voter.port());
-        line.put("log-end", voter.logEndIndex());
-        line.put(
-                "lag",
-                voter.logEndIndex() < 0 ? -1 : Math.max(0, status.info().commitIndex() + 1 - voter.logEndIndex()));
-        line.put("silent-ms", voter.silentMs());
-        return line;
+        return Fields.of("id", voter.nodeId())
+                .with("generation", voter.generation())
+                .with("raft", voter.host() + ":" + voter.port())
+                .with("log-end", voter.logEndIndex())
+                .with(
+                        "lag",
+                        voter.logEndIndex() < 0
+                                ? -1
+                                : Math.max(0, status.info().commitIndex() + 1 - voter.logEndIndex()))
+                .with("silent-ms", voter.silentMs());
     }
 
     private static Map<String, Object> expected(ControllerImage controller) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("id", controller.nodeId());
-        line.put("generation", controller.generation());
-        line.put("controller", controller.host() + ":" + controller.controllerPort());
-        line.put("raft", controller.host() + ":" + controller.raftPort());
-        line.put("joined", controller.joined());
-        return line;
+        return Fields.of("id", controller.nodeId())
+                .with("generation", controller.generation())
+                .with("controller", controller.host() + ":" + controller.controllerPort())
+                .with("raft", controller.host() + ":" + controller.raftPort())
+                .with("joined", controller.joined());
     }
 
     private static Map<String, Object> broker(QuorumInfo.ObserverInfo broker) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("id", broker.nodeId());
-        line.put("log-end", broker.logEndIndex());
-        line.put("silent-ms", broker.silentMs());
-        return line;
+        return Fields.of("id", broker.nodeId())
+                .with("log-end", broker.logEndIndex())
+                .with("silent-ms", broker.silentMs());
     }
 
     private static boolean votes(QuorumInfo info, ControllerImage controller) {
         return info.voters().stream()
                 .anyMatch(v -> v.nodeId() == controller.nodeId() && v.generation() == controller.generation());
-    }
-
-    private static String text(Map<String, Object> values) {
-        return values.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
     }
 }

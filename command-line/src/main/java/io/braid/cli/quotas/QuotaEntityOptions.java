@@ -1,7 +1,7 @@
 package io.braid.cli.quotas;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Fields;
+import io.braid.protocol.json.Fields;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,15 +1,12 @@
 package io.braid.cli.quotas;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -18,34 +15,22 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryDat
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
-@Command(name = "list", description = "List all quotas.", sortOptions = false)
-final class QuotasListCommand implements Callable<Integer> {
-
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    QuotasListCommand(Console console) {
-        this.console = console;
-    }
+@Command(name = "list", description = "List all quotas.")
+final class QuotasListCommand extends ClientCommand {
 
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws InterruptedException, ExecutionException {
         if (PageClient.list(options, PageApis.QUOTAS, this::print)) {
-            return ExitCode.DONE;
+            return;
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            Map<String, Map<String, Double>> sorted = new TreeMap<>();
-            admin.describeClientQuotas(ClientQuotaFilter.all())
-                    .entities()
-                    .get()
-                    .forEach((entity, quotas) -> sorted.put(QuotaEntityOptions.text(entity), new TreeMap<>(quotas)));
-            sorted.forEach(this::print);
-            return ExitCode.DONE;
-        }
+        Admin admin = connect();
+        Map<String, Map<String, Double>> sorted = new TreeMap<>();
+        admin.describeClientQuotas(ClientQuotaFilter.all())
+                .entities()
+                .get()
+                .forEach((entity, quotas) -> sorted.put(QuotaEntityOptions.text(entity), new TreeMap<>(quotas)));
+        sorted.forEach(this::print);
     }
 
     private void print(PageClient pages) {
@@ -64,6 +49,6 @@ final class QuotasListCommand implements Callable<Integer> {
     }
 
     private void print(String holder, Map<String, Double> quotas) {
-        options.print(console, QuotaEntityOptions.fields(holder, quotas), QuotaEntityOptions.line(holder, quotas));
+        print(QuotaEntityOptions.fields(holder, quotas), QuotaEntityOptions.line(holder, quotas));
     }
 }

@@ -1,15 +1,12 @@
 package io.braid.cli.quotas;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.units.Units;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -19,11 +16,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "set",
-        description = "Set quotas. Quotas that you do not specify remain unchanged.",
-        sortOptions = false)
-final class QuotasSetCommand implements Callable<Integer> {
+@Command(name = "set", description = "Set quotas. Quotas that you do not specify remain unchanged.")
+final class QuotasSetCommand extends ClientCommand {
 
     @Mixin
     private QuotaEntityOptions holder = new QuotaEntityOptions();
@@ -76,17 +70,8 @@ final class QuotasSetCommand implements Callable<Integer> {
             description = "The maximum total size of the topics with the prefix, excluding replication, such as 10GiB.")
     private Double stored;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    QuotasSetCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws InterruptedException, ExecutionException {
         Map<String, Double> quotas = new LinkedHashMap<>();
         put(quotas, "producer_byte_rate", produce);
         put(quotas, "consumer_byte_rate", consume);
@@ -104,14 +89,12 @@ final class QuotasSetCommand implements Callable<Integer> {
                     "specify a quota: --produce, --consume, --request-time, --mutations, --connections, --topics,"
                             + " --partitions or --stored");
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
-                    .all()
-                    .get();
-            String name = QuotaEntityOptions.text(entity);
-            options.print(console, QuotaEntityOptions.fields(name, quotas), QuotaEntityOptions.line(name, quotas));
-            return ExitCode.DONE;
-        }
+        Admin admin = connect();
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
+                .all()
+                .get();
+        String name = QuotaEntityOptions.text(entity);
+        print(QuotaEntityOptions.fields(name, quotas), QuotaEntityOptions.line(name, quotas));
     }
 
     private static void put(Map<String, Double> quotas, String key, Double value) {

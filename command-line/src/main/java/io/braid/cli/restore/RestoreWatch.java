@@ -2,13 +2,12 @@ package io.braid.cli.restore;
 
 import io.braid.broker.operator.ListRestoresRequest;
 import io.braid.broker.operator.RestoresResponse;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,13 +22,6 @@ abstract class RestoreWatch extends OperatorCommand {
 
     private static final long POLL_MS = 100;
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
-
-    private final Console console;
-
-    RestoreWatch(Console console) {
-        super(console);
-        this.console = console;
-    }
 
     static Restore request(OperatorClient client, ApiMessage request) throws IOException, InterruptedException {
         return client.sendOnce(request, RestoresResponse.class, MAX_WAIT)
@@ -91,31 +83,18 @@ abstract class RestoreWatch extends OperatorCommand {
     final void show(Restore restore, String state) {
         RestoreSpec spec = restore.spec();
         RestoreProgress progress = restore.progress();
-        print(Fields.of(
-                "restore",
-                restore.name(),
-                "state",
-                state,
-                spec.scope().prefixed() ? "prefix" : "topic",
-                spec.scope().name(),
-                "to",
-                spec.target(),
-                "shards",
-                spec.shards(),
-                "point",
-                restore.point(),
-                "topics",
-                progress.topics(),
-                "skipped",
-                progress.skippedTopics(),
-                "omitted",
-                progress.omissions(),
-                "offsets",
-                progress.groupOffsets(),
-                "bytes",
-                progress.copiedBytes(),
-                "downloaded",
-                progress.downloadedBytes()));
+        print(Fields.of("restore", restore.name())
+                .with("state", state)
+                .with(spec.scope().prefixed() ? "prefix" : "topic", spec.scope().name())
+                .with("to", spec.target())
+                .with("shards", spec.shards())
+                .with("point", restore.point())
+                .with("topics", progress.topics())
+                .with("skipped", progress.skippedTopics())
+                .with("omitted", progress.omissions())
+                .with("offsets", progress.groupOffsets())
+                .with("bytes", progress.copiedBytes())
+                .with("downloaded", progress.downloadedBytes()));
         flush();
         progress.examples().forEach(this::problem);
         if (!restore.error().isEmpty()) {

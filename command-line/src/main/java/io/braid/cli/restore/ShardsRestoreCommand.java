@@ -1,6 +1,5 @@
 package io.braid.cli.restore;
 
-import io.braid.cli.console.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,18 +10,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description =
-                "Refill the empty partitions of lost shards from a restore point. Their clients wait meanwhile. With --to, copy the partitions to new topics instead.",
-        sortOptions = false)
+                "Refill the empty partitions of lost shards from a restore point. Their clients wait meanwhile. With --to, copy the partitions to new topics instead.")
 public final class ShardsRestoreCommand extends StartRestoreCommand {
     @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic.")
     private String topic;
-
-    public ShardsRestoreCommand(Console console) {
-        super(console);
-    }
 
     @Override
     Optional<String> topic() {

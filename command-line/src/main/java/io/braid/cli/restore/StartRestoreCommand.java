@@ -2,9 +2,7 @@ package io.braid.cli.restore;
 
 import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
@@ -52,10 +50,6 @@ abstract class StartRestoreCommand extends RestoreWatch {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    StartRestoreCommand(Console console) {
-        super(console);
-    }
-
     abstract Optional<String> topic();
 
     abstract List<Integer> shards();
@@ -86,26 +80,26 @@ abstract class StartRestoreCommand extends RestoreWatch {
     }
 
     @Override
-    protected final int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         Restore started = request(client, new StartRestoreRequest(spec(), point, dryRun.isSet()));
         if (dryRun.isSet()) {
             show(started, started.phase() == Restore.Phase.CREATING ? "planned" : state(started));
-            return ExitCode.DONE;
+            return;
         }
         note((started.isRunning() ? "restoring " : "an earlier command has restored ") + spec().describe()
                 + " from point " + started.point());
         Restore restore = await(client, started);
         if (restore.phase() != Restore.Phase.DONE) {
-            problem(
+            fail(
                     restore.isRunning()
                             ? "the cluster retries every minute; to give up, run braid topics restores --cancel "
                                     + restore.name()
                             : "the restore was canceled");
-            return ExitCode.FAILED;
+            return;
         }
         note(
                 "retention and compaction are paused in the restored topics; to resume them, run braid topics restores --resume-retention "
                         + restore.name());
-        return restore.progress().omissions() == 0 ? ExitCode.DONE : ExitCode.FAILED;
+        failUnless(restore.progress().omissions() == 0);
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.cli.restore;
 
-import io.braid.cli.console.Console;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -9,15 +8,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description =
-                "Restore topics from a restore point, with their offsets and configuration. The restore continues if you stop the command.",
-        sortOptions = false)
+                "Restore topics from a restore point, with their offsets and configuration. The restore continues if you stop the command.")
 public final class TopicsRestoreCommand extends StartRestoreCommand {
     @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "The topic's name in the restore point.")
     private String topic;
-
-    public TopicsRestoreCommand(Console console) {
-        super(console);
-    }
 
     @Override
     Optional<String> topic() {

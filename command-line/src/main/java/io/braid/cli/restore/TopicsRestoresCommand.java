@@ -2,11 +2,9 @@ package io.braid.cli.restore;
 
 import io.braid.broker.operator.EndRestoreRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.image.Restore;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -14,8 +12,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "restores",
-        description = "List or cancel restores of topics and shards, or resume retention after one.",
-        sortOptions = false)
+        description = "List or cancel restores of topics and shards, or resume retention after one.")
 public final class TopicsRestoresCommand extends RestoreWatch {
     @Option(
             names = "--cancel",
@@ -29,10 +26,6 @@ public final class TopicsRestoresCommand extends RestoreWatch {
             description = "Resume retention and compaction in a restore's topics, which deletes their expired records.")
     private String resume;
 
-    public TopicsRestoresCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (cancel != null && resume != null) {
@@ -41,27 +34,25 @@ public final class TopicsRestoresCommand extends RestoreWatch {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         if (cancel != null) {
-            return await(client, request(client, new EndRestoreRequest(cancel, true)))
-                            .error()
-                            .isEmpty()
-                    ? ExitCode.DONE
-                    : ExitCode.FAILED;
+            failUnless(await(client, request(client, new EndRestoreRequest(cancel, true)))
+                    .error()
+                    .isEmpty());
+            return;
         }
         if (resume != null) {
             print(Fields.of(
-                    "restore",
-                    request(client, new EndRestoreRequest(resume, false)).name(),
-                    "retention",
-                    "resumed"));
-            return ExitCode.DONE;
+                            "restore",
+                            request(client, new EndRestoreRequest(resume, false))
+                                    .name())
+                    .with("retention", "resumed"));
+            return;
         }
         List<Restore> restores = list(client);
         restores.forEach(restore -> show(restore, state(restore)));
         if (restores.isEmpty() && !json()) {
             text("no restores");
         }
-        return ExitCode.DONE;
     }
 }

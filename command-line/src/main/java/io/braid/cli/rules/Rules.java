@@ -2,10 +2,13 @@ package io.braid.cli.rules;
 
 import io.braid.broker.config.RuleName;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ConfigChanges;
+import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,8 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.config.ConfigResource;
@@ -28,7 +29,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads and alters prefix rules through Kafka's config APIs. Confined to one thread; methods block. */
-final class Rules implements AutoCloseable {
+final class Rules {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     /** The number of rules per request. */
     private static final int PAGE = 500;
@@ -38,21 +39,22 @@ final class Rules implements AutoCloseable {
     private final ClientOptions options;
     private final Admin admin;
 
-    private Rules(ClientOptions options, Admin admin) {
+    Rules(ClientOptions options, Admin admin) {
         this.options = options;
         this.admin = admin;
     }
 
-    static Rules connect(ClientOptions options) {
-        return new Rules(options, Admin.create(options.connected(Map.of())));
+    /** Prints a rule: {@code prefix=devices. retention.ms=86400000}. */
+    void print(Console console, String prefix, Map<String, String> settings) {
+        Map<String, String> sorted = new TreeMap<>(settings);
+        options.print(
+                console,
+                Fields.of("prefix", prefix).with("configs", sorted),
+                "prefix=" + prefix + " " + Fields.text(sorted));
     }
 
-    void alter(String prefix, Collection<AlterConfigOp> changes, boolean validateOnly)
-            throws InterruptedException, ExecutionException {
-        admin.incrementalAlterConfigs(
-                        Map.of(resource(prefix), changes), new AlterConfigsOptions().validateOnly(validateOnly))
-                .all()
-                .get();
+    void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
+        changes.apply(admin, resource(prefix), validateOnly);
     }
 
     /** Returns the settings of the rule for a prefix, or an empty map if there is no such rule. */
@@ -129,10 +131,5 @@ final class Rules implements AutoCloseable {
 
     private static ConfigResource resource(String prefix) {
         return new ConfigResource(ConfigResource.Type.TOPIC, RuleName.of(prefix));
-    }
-
-    @Override
-    public void close() {
-        admin.close();
     }
 }

@@ -1,26 +1,19 @@
 package io.braid.cli.rules;
 
-import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.connection.ClientCommand;
+import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.units.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "set",
         description =
-                "Create or update the rule for a topic name prefix. Settings that you do not specify remain unchanged.",
-        sortOptions = false)
-final class RulesSetCommand implements Callable<Integer> {
+                "Create or update the rule for a topic name prefix. Settings that you do not specify remain unchanged.")
+final class RulesSetCommand extends ClientCommand {
 
     @Parameters(
             index = "0",
@@ -36,26 +29,11 @@ final class RulesSetCommand implements Callable<Integer> {
                     + " or empty.topic.retention.ms. Values accept units, as in retention.ms=7d.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    RulesSetCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() {
         settings = Units.plain(settings);
-        List<AlterConfigOp> changes = settings.entrySet().stream()
-                .map(each ->
-                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
-                .toList();
-        try (Rules rules = Rules.connect(options)) {
-            rules.alter(prefix, changes, false);
-        }
-        new RuleLines(console, options.json()).print(prefix, settings);
-        return ExitCode.DONE;
+        Rules rules = new Rules(options, connect());
+        rules.alter(prefix, new ConfigChanges(settings, List.of()), false);
+        rules.print(console, prefix, settings);
     }
 }

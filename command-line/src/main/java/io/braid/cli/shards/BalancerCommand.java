@@ -1,12 +1,10 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.balance.BalancerStatus;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -20,8 +18,7 @@ import picocli.CommandLine.Option;
         description = {
             "Show the brokers' loads, and the balancer's moves with their reasons.",
             "To switch it, run 'braid brokers alter --all --config balancer.mode=MODE' with on, advise or off."
-        },
-        sortOptions = false)
+        })
 public final class BalancerCommand extends OperatorCommand {
     @Option(
             names = "--limit",
@@ -29,10 +26,6 @@ public final class BalancerCommand extends OperatorCommand {
             defaultValue = "20",
             description = "Show the newest N decisions. Default: 20.")
     private int limit;
-
-    public BalancerCommand(Console console) {
-        super(console);
-    }
 
     @Override
     protected void check() {
@@ -42,11 +35,11 @@ public final class BalancerCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         BalancerStatus status = client.balancer();
         List<BalancerStatus.Entry> decisions =
                 status.decisions().stream().limit(limit).toList();
-        Map<String, Object> line = Fields.of("mode", status.mode(), "state", status.state());
+        Map<String, Object> line = Fields.of("mode", status.mode()).with("state", status.state());
         if (json()) {
             line.put("notes", status.notes());
             line.put(
@@ -56,7 +49,7 @@ public final class BalancerCommand extends OperatorCommand {
                     "decisions",
                     decisions.stream().map(BalancerStatus.Entry::fields).toList());
             print(line);
-            return ExitCode.DONE;
+            return;
         }
         print(line);
         status.notes().forEach(note -> text("  " + note));
@@ -66,6 +59,5 @@ public final class BalancerCommand extends OperatorCommand {
                     + entry.remedy().action());
             text("  because " + entry.remedy().reason());
         }
-        return ExitCode.DONE;
     }
 }

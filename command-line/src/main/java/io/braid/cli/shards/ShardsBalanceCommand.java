@@ -1,7 +1,6 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.cli.units.Units;
@@ -17,8 +16,7 @@ import picocli.CommandLine.Option;
             "Move shards to balance the load across running, uncordoned brokers.",
             "Prints the moves, each broker's load before and after, and the bytes to copy compared with"
                     + " the lower bound for any such plan."
-        },
-        sortOptions = false)
+        })
 final class ShardsBalanceCommand extends PlanCommand {
     @Option(
             names = "--by",
@@ -43,10 +41,6 @@ final class ShardsBalanceCommand extends PlanCommand {
             description = "With --by rate, measure write rates over SECONDS. Default: 5.")
     private int sampleSeconds;
 
-    ShardsBalanceCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (tolerancePercent < 0 || tolerancePercent > 100) {
@@ -55,8 +49,8 @@ final class ShardsBalanceCommand extends PlanCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, goal == Goal.RATE ? Math.max(1, sampleSeconds) * 1000L : 0);
-        return execute(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
+        execute(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
     }
 }

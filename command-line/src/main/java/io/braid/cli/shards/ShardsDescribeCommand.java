@@ -1,7 +1,5 @@
 package io.braid.cli.shards;
 
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
@@ -14,10 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "describe",
-        description = "Show shards with their write rates and the progress of any move.",
-        sortOptions = false)
+@Command(name = "describe", description = "Show shards with their write rates and the progress of any move.")
 final class ShardsDescribeCommand extends OperatorCommand {
     @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
@@ -30,16 +25,11 @@ final class ShardsDescribeCommand extends OperatorCommand {
             description = "Measure write rates over SECONDS. Default: 1.")
     private int sampleSeconds;
 
-    ShardsDescribeCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, Math.max(1, sampleSeconds) * 1000L);
         for (ShardImage shard : view.shards(ids)) {
             print(view.line(shard));
         }
-        return ExitCode.DONE;
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.controller.Command.CordonBroker;
@@ -13,18 +12,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "drain",
         description = "Cordon a broker and move all replicas off it, whether or not it is running. You can then"
-                + " remove the broker.",
-        sortOptions = false)
+                + " remove the broker.")
 final class ShardsDrainCommand extends PlanCommand {
     @Parameters(paramLabel = "BROKER", description = "The broker id.")
     private int broker;
 
-    ShardsDrainCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         if (!dryRun()) {
             client.submit(new CordonBroker(broker, true));
         }
@@ -32,6 +26,6 @@ final class ShardsDrainCommand extends PlanCommand {
         if (view.image().broker(broker).isEmpty()) {
             throw CliException.failed("broker " + broker + " is not registered");
         }
-        return execute(client, view, Balancer.drain(view.image(), view.loads(), broker));
+        execute(client, view, Balancer.drain(view.image(), view.loads(), broker));
     }
 }

@@ -1,18 +1,15 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.Command.ElectLeaders;
 import io.braid.controller.Command.Election;
 import io.braid.controller.CommandResult;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,8 +22,7 @@ import picocli.CommandLine.Parameters;
             "With --unclean, elect a running replica for each shard that has no leader, even if that"
                     + " replica is not in sync. Records that it lacks are lost, including acknowledged ones. Use"
                     + " this only if the last in-sync replicas will not come back."
-        },
-        sortOptions = false)
+        })
 final class ShardsElectCommand extends OperatorCommand {
     @Parameters(paramLabel = "SHARD", arity = "0..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
@@ -37,10 +33,6 @@ final class ShardsElectCommand extends OperatorCommand {
     @Option(names = "--unclean", description = "Allow out-of-sync replicas to lead shards that have no leader.")
     private boolean unclean;
 
-    ShardsElectCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (ids.isEmpty() != all) {
@@ -49,20 +41,15 @@ final class ShardsElectCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         CommandResult result = client.submit(new ElectLeaders(unclean ? Election.UNCLEAN : Election.PREFERRED, ids));
-        int code = ExitCode.DONE;
         for (CommandResult.Item item : result.items()) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("shard", Integer.parseInt(item.name()));
-            line.put("outcome", item.ok() ? "elected" : wasNeeded(item) ? "refused" : "not-needed");
-            print(line);
+            print(Fields.of("shard", Integer.parseInt(item.name()))
+                    .with("outcome", item.ok() ? "elected" : wasNeeded(item) ? "refused" : "not-needed"));
             if (!item.ok() && wasNeeded(item)) {
-                problem(item.message());
-                code = ExitCode.FAILED;
+                fail(item.message());
             }
         }
-        return code;
     }
 
     private static boolean wasNeeded(CommandResult.Item item) {

@@ -1,7 +1,5 @@
 package io.braid.cli.shards;
 
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
@@ -12,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "list", description = "List shards with their leader, replicas, ISR and size.", sortOptions = false)
+@Command(name = "list", description = "List shards with their leader, replicas, ISR and size.")
 final class ShardsListCommand extends OperatorCommand {
     @Option(names = "--broker", paramLabel = "ID", description = "Only shards with a replica on this broker.")
     private Optional<Integer> broker = Optional.empty();
@@ -28,18 +26,13 @@ final class ShardsListCommand extends OperatorCommand {
             description = "Measure write rates and the remaining time of moves over SECONDS.")
     private int sampleSeconds;
 
-    ShardsListCommand(Console console) {
-        super(console);
-    }
-
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, Math.max(0, sampleSeconds) * 1000L);
         view.image().shards().stream()
                 .filter(shard -> broker.isEmpty() || shard.replicas().contains(broker.get()))
                 .filter(shard -> !moving || shard.moving())
                 .map((ShardImage shard) -> view.line(shard))
                 .forEach(this::print);
-        return ExitCode.DONE;
     }
 }

@@ -1,19 +1,16 @@
 package io.braid.cli.shards;
 
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
 import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
 import io.braid.image.ShardImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,8 +22,7 @@ import picocli.CommandLine.Parameters;
             "Move shards, with all their partitions, to other brokers.",
             "The old replicas are removed only after the new ones have caught up and joined the ISR. A"
                     + " move continues across restarts and failures. To cancel it, move the shard back."
-        },
-        sortOptions = false)
+        })
 final class ShardsMoveCommand extends OperatorCommand {
     @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
@@ -47,10 +43,6 @@ final class ShardsMoveCommand extends OperatorCommand {
     @Option(names = "--wait", description = "Wait until the moves complete, and print their progress.")
     private boolean wait;
 
-    ShardsMoveCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (to.isEmpty() == from.isEmpty() || from.isPresent() != onto.isPresent()) {
@@ -59,25 +51,20 @@ final class ShardsMoveCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
         List<ShardMove> moves = new ArrayList<>();
         for (ShardImage shard : view.shards(ids)) {
             moves.add(new ShardMove(shard.id(), target(shard)));
         }
-        int code = failures(client.submit(new MoveShards(moves)));
-        for (ShardMove move : moves) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("shard", move.shardId());
-            line.put("to", move.replicas());
-            if (code == ExitCode.DONE) {
-                print(line);
-            }
+        report(client.submit(new MoveShards(moves)));
+        if (hasFailed()) {
+            return;
         }
-        if (wait && code == ExitCode.DONE) {
+        moves.forEach(move -> print(Fields.of("shard", move.shardId()).with("to", move.replicas())));
+        if (wait) {
             new MoveWatch(this).await(client, ids);
         }
-        return code;
     }
 
     private List<Integer> target(ShardImage shard) {

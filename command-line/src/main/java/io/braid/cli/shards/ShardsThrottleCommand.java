@@ -1,30 +1,26 @@
 package io.braid.cli.shards;
 
 import io.braid.broker.config.ReplicationKeys;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.TopicsClient;
+import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Failure;
 import io.braid.cli.units.Units;
-import io.braid.protocol.json.Json;
-import java.util.ArrayList;
+import io.braid.protocol.json.Fields;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -33,9 +29,8 @@ import picocli.CommandLine.Option;
             "Show or change the replication throttle of running brokers: the total rate at which a"
                     + " broker's replicas catch up, and the number of incoming moves that it copies concurrently.",
             "Without options, shows the current values of each running broker."
-        },
-        sortOptions = false)
-final class ShardsThrottleCommand implements Callable<Integer> {
+        })
+final class ShardsThrottleCommand extends ClientCommand {
     private static final String RATE = ReplicationKeys.CATCH_UP_BYTES_PER_SECOND.name();
     /** The key that Kafka's tools set, which applies only to the replicas that topics name. */
     private static final String TOOLS_RATE = ReplicationKeys.FOLLOWER_THROTTLED_RATE.name();
@@ -65,66 +60,42 @@ final class ShardsThrottleCommand implements Callable<Integer> {
             description = "Only this broker. Default: all brokers, replacing any per-broker values.")
     private Optional<Integer> broker = Optional.empty();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    ShardsThrottleCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException, ExecutionException {
         List<AlterConfigOp> operations = operations();
         if (reset && (rate.isPresent() || atOnce.isPresent())) {
             throw CliException.usage("--reset cannot be combined with --rate or --at-once");
         }
-        try (TopicsClient client = TopicsClient.connect(console, options)) {
-            List<Integer> running = running(client);
-            if (!operations.isEmpty()) {
-                Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-                changes.put(resource(broker.map(String::valueOf).orElse("")), operations);
-                if (broker.isEmpty()) {
-                    // A per-broker value would override the cluster-wide default.
-                    running.forEach(id -> changes.put(resource(Integer.toString(id)), unset(operations)));
-                }
-                client.admin().incrementalAlterConfigs(changes).all().get();
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        List<Integer> running = running(admin);
+        if (!operations.isEmpty()) {
+            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+            changes.put(resource(broker.map(String::valueOf).orElse("")), operations);
+            if (broker.isEmpty()) {
+                // A per-broker value would override the cluster-wide default.
+                running.forEach(id -> changes.put(resource(Integer.toString(id)), unset(operations)));
             }
-            show(client, running);
-            return ExitCode.DONE;
-        } catch (ExecutionException e) {
-            throw CliException.failed(Failure.oneLine(e), e);
+            admin.incrementalAlterConfigs(changes).all().get();
         }
+        show(admin, running);
     }
 
     private List<AlterConfigOp> operations() {
-        List<AlterConfigOp> operations = new ArrayList<>();
-        rate.ifPresent(value -> {
-            operations.add(set(RATE, value));
-            operations.add(unset(TOOLS_RATE));
-        });
-        atOnce.ifPresent(value -> operations.add(set(MAX_CONCURRENT, value)));
-        if (reset) {
-            operations.add(unset(RATE));
-            operations.add(unset(TOOLS_RATE));
-            operations.add(unset(MAX_CONCURRENT));
-        }
-        return operations;
+        Map<String, String> set = new LinkedHashMap<>();
+        rate.ifPresent(value -> set.put(RATE, value.toString()));
+        atOnce.ifPresent(value -> set.put(MAX_CONCURRENT, value.toString()));
+        List<String> replaced = rate.isPresent() ? List.of(TOOLS_RATE) : List.of();
+        return new ConfigChanges(set, reset ? List.of(RATE, TOOLS_RATE, MAX_CONCURRENT) : replaced).operations();
     }
 
     private static List<AlterConfigOp> unset(List<AlterConfigOp> operations) {
-        return operations.stream()
-                .map(operation -> unset(operation.configEntry().name()))
-                .toList();
+        List<String> keys =
+                operations.stream().map(one -> one.configEntry().name()).toList();
+        return new ConfigChanges(Map.of(), keys).operations();
     }
 
-    private static AlterConfigOp unset(String key) {
-        return new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE);
-    }
-
-    private List<Integer> running(TopicsClient client) throws InterruptedException, ExecutionException {
-        List<Integer> running = client.admin().describeCluster().nodes().get().stream()
+    private List<Integer> running(Admin admin) throws InterruptedException, ExecutionException {
+        List<Integer> running = admin.describeCluster().nodes().get().stream()
                 .map(Node::id)
                 .filter(id -> broker.isEmpty() || broker.get().equals(id))
                 .sorted()
@@ -135,32 +106,22 @@ final class ShardsThrottleCommand implements Callable<Integer> {
         return running;
     }
 
-    private static AlterConfigOp set(String key, Number value) {
-        return new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
-    }
-
     /** Prints each broker's values. They may be briefly stale, until the broker's next metadata update. */
-    private void show(TopicsClient client, List<Integer> running) throws InterruptedException, ExecutionException {
+    private void show(Admin admin, List<Integer> running) throws InterruptedException, ExecutionException {
         List<ConfigResource> resources =
                 running.stream().map(id -> resource(Integer.toString(id))).toList();
         Map<ConfigResource, Config> configs =
-                client.admin().describeConfigs(resources).all().get();
+                admin.describeConfigs(resources).all().get();
         for (ConfigResource resource : resources) {
             Config config = configs.get(resource);
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("broker", Integer.parseInt(resource.name()));
-            line.put("bytes-per-second", rate(config));
-            line.put("at-once", Integer.parseInt(config.get(MAX_CONCURRENT).value()));
+            Fields line = Fields.of("broker", Integer.parseInt(resource.name()))
+                    .with("bytes-per-second", rate(config))
+                    .with("at-once", Integer.parseInt(config.get(MAX_CONCURRENT).value()));
             long named = namedRate(config);
             if (named != Long.MAX_VALUE) {
                 line.put(NAMED_FIELD, named);
             }
-            console.line(
-                    options.json()
-                            ? Json.of(line)
-                            : "broker=" + line.get("broker") + " bytes-per-second=" + text(rate(config)) + " at-once="
-                                    + line.get("at-once")
-                                    + (named == Long.MAX_VALUE ? "" : " " + NAMED_FIELD + "=" + named));
+            print(line, Fields.text(new Fields().withAll(line).with("bytes-per-second", text(rate(config)))));
         }
     }
 

@@ -2,11 +2,9 @@ package io.braid.cli.storage;
 
 import io.braid.broker.operator.StorageAction;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,15 +14,10 @@ import picocli.CommandLine.Option;
         description = {
             "Assign the object store to this cluster after a conflict with a copy of it, a change of URL, or the loss of a directory.",
             "Other copies stop changing the store, and this cluster may delete the objects that they need."
-        },
-        sortOptions = false)
+        })
 final class StorageAdoptCommand extends OperatorCommand {
     @Option(names = "--yes", description = "Confirm the change. Required.")
     private boolean yes;
-
-    StorageAdoptCommand(Console console) {
-        super(console);
-    }
 
     @Override
     protected void check() {
@@ -35,10 +28,9 @@ final class StorageAdoptCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         print(Fields.of(
                 "adopted",
                 StorageCommand.perform(client, StorageAction.ADOPT, 0).status().url()));
-        return ExitCode.DONE;
     }
 }

@@ -5,11 +5,9 @@ import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
-import io.braid.cli.console.Console;
 import io.braid.cli.operator.OperatorClient;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code braid storage} command group. */
@@ -17,19 +15,17 @@ import picocli.CommandLine.Command;
         name = "storage",
         description = "Show, check and repair the object store, and upload pending records.",
         synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false)
+        sortOptions = false,
+        subcommands = {
+            StorageStatusCommand.class,
+            StorageUploadCommand.class,
+            StorageAdoptCommand.class,
+            StorageDiscardCommand.class
+        })
 public final class StorageCommand {
     private static final long POLL_MS = 100;
 
     private StorageCommand() {}
-
-    public static CommandLine line(Console console) {
-        return new CommandLine(new StorageCommand())
-                .addSubcommand(new StorageStatusCommand(console))
-                .addSubcommand(new StorageUploadCommand(console))
-                .addSubcommand(new StorageAdoptCommand(console))
-                .addSubcommand(new StorageDiscardCommand(console));
-    }
 
     static StorageStatus request(OperatorClient client, short api) throws IOException, InterruptedException {
         return client.send(new StorageRequest(api), StorageResponse.class).status();

@@ -4,11 +4,10 @@ import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,17 +17,12 @@ import picocli.CommandLine.Option;
         description = {
             "Give up the archived records that logs have lost through an unclean election or an old or empty disk.",
             "Leaders delete those objects once no restore point needs them."
-        },
-        sortOptions = false)
+        })
 final class StorageDiscardCommand extends OperatorCommand {
     private static final int WAIT_SECONDS = 60;
 
     @Option(names = "--yes", description = "Confirm the change. Required.")
     private boolean yes;
-
-    StorageDiscardCommand(Console console) {
-        super(console);
-    }
 
     @Override
     protected void check() {
@@ -39,7 +33,7 @@ final class StorageDiscardCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         StorageResponse response = StorageCommand.perform(client, StorageAction.DISCARD, WAIT_SECONDS);
         int left = response.checks().orElse(StoreChecks.NONE).shards().stream()
                 .mapToInt(StoreChecks.Shard::strandedObjects)
@@ -47,8 +41,7 @@ final class StorageDiscardCommand extends OperatorCommand {
         print(Fields.of("strandedObjects", left));
         if (left > 0 || !response.status().complete()) {
             response.status().problems().forEach(this::problem);
-            return ExitCode.FAILED;
+            exitWith(ExitCode.FAILED);
         }
-        return ExitCode.DONE;
     }
 }

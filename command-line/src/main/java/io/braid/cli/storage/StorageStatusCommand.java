@@ -6,16 +6,12 @@ import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.units.Units;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -27,8 +23,7 @@ import picocli.CommandLine.Option;
             "Show the archive's size, the upload lag, and by when deleted records are erased.",
             "First checks that the store has every object, and waits for repairs.",
             "Exits with 1 if anything is missing, or if a problem delays uploads or erasure."
-        },
-        sortOptions = false)
+        })
 final class StorageStatusCommand extends OperatorCommand {
     @Option(names = "--shards", description = "Also print a line for each shard.")
     private boolean shards;
@@ -47,10 +42,6 @@ final class StorageStatusCommand extends OperatorCommand {
             description = "How long to wait for checks and repairs. Default: 60.")
     private int waitSeconds;
 
-    StorageStatusCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (waitSeconds < 0) {
@@ -59,17 +50,14 @@ final class StorageStatusCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         StorageResponse response =
                 StorageCommand.perform(client, verify ? StorageAction.VERIFY : StorageAction.LIST, waitSeconds);
         StorageStatus status = response.status();
         StoreChecks checks = response.checks().orElse(StoreChecks.NONE);
         if (status.url().isEmpty()) {
-            text(
-                    json()
-                            ? Json.of(Fields.of("enabled", false))
-                            : "no object store; set remote.storage.url on all brokers to use one");
-            return ExitCode.DONE;
+            print(Fields.of("enabled", false), "no object store; set remote.storage.url on all brokers to use one");
+            return;
         }
         if (json()) {
             printJson(status);
@@ -81,39 +69,34 @@ final class StorageStatusCommand extends OperatorCommand {
         }
         if (unreadable) {
             checks.unreadable()
-                    .forEach(range -> print(Fields.of(
-                            "topic",
-                            range.topic(),
-                            "partition",
-                            range.partition(),
-                            "firstOffset",
-                            range.firstOffset(),
-                            "lastOffset",
-                            range.lastOffset())));
+                    .forEach(range -> print(Fields.of("topic", range.topic())
+                            .with("partition", range.partition())
+                            .with("firstOffset", range.firstOffset())
+                            .with("lastOffset", range.lastOffset())));
         }
         if (checks.running()) {
             problem("the checks and repairs did not finish within " + waitSeconds
                     + " s, and continue in the background; run braid storage status again");
         }
-        return status.problems().isEmpty() && !checks.running() ? ExitCode.DONE : ExitCode.FAILED;
+        failUnless(status.problems().isEmpty() && !checks.running());
     }
 
     private void printShard(ShardStorage shard) {
-        Map<String, Object> line = Fields.of("shard", shard.shard(), "leader", shard.broker());
+        Map<String, Object> line = Fields.of("shard", shard.shard()).with("leader", shard.broker());
         line.putAll(ShardStorage.totals(List.of(shard)));
         print(line);
     }
 
     private void printText(StorageStatus status) {
-        print(Fields.of("store", status.url(), "lastBackup", time(status.lastBackupMs())));
-        print(new LinkedHashMap<>(ShardStorage.totals(status.shards())));
-        print(Fields.of("erasure", status.erasureState(), "erasedBy", time(status.erasedByMs())));
+        print(Fields.of("store", status.url()).with("lastBackup", time(status.lastBackupMs())));
+        print(ShardStorage.totals(status.shards()));
+        print(Fields.of("erasure", status.erasureState()).with("erasedBy", time(status.erasedByMs())));
         status.erasure().forEach(step -> text("  by " + time(step.byMs()) + ": " + step.waitingFor()));
         status.problems().forEach(problem -> text("  problem: " + problem));
     }
 
     private void printJson(StorageStatus status) {
-        Map<String, Object> line = Fields.of("enabled", true, "store", status.url());
+        Map<String, Object> line = Fields.of("enabled", true).with("store", status.url());
         line.putAll(ShardStorage.totals(status.shards()));
         line.put("lastBackup", status.lastBackupMs() < 0 ? null : status.lastBackupMs());
         line.put("erasure", status.erasureState());
@@ -121,8 +104,9 @@ final class StorageStatusCommand extends OperatorCommand {
         line.put(
                 "erasureSteps",
                 status.erasure().stream()
-                        .map(step -> Fields.of(
-                                "location", step.location(), "by", step.byMs(), "waitingFor", step.waitingFor()))
+                        .map(step -> Fields.of("location", step.location())
+                                .with("by", step.byMs())
+                                .with("waitingFor", step.waitingFor()))
                         .toList());
         line.put("problems", status.problems());
         print(line);

@@ -3,12 +3,10 @@ package io.braid.cli.storage;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.units.Units;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,8 +16,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "upload",
-        description = "Upload the records that have been written so far, and wait until they are archived.",
-        sortOptions = false)
+        description = "Upload the records that have been written so far, and wait until they are archived.")
 final class StorageUploadCommand extends OperatorCommand {
     private static final long POLL_MS = 250;
 
@@ -37,10 +34,6 @@ final class StorageUploadCommand extends OperatorCommand {
     /** The end of each shard's log when its leader first reported. */
     private final Map<Integer, Long> targets = new HashMap<>();
 
-    StorageUploadCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         if (waitSeconds < 0) {
@@ -49,25 +42,22 @@ final class StorageUploadCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         for (int poll = 0; ; poll++) {
             StorageStatus status = StorageCommand.request(
                     client, poll % POLLS_PER_UPLOAD == 0 ? OperatorApis.UPLOAD_SHARDS : OperatorApis.DESCRIBE_STORAGE);
             boolean archived = isArchived(status);
             if (archived || waitSeconds == 0) {
-                print(Fields.of(
-                        "upload",
-                        archived ? "complete" : "started",
-                        "shards",
-                        status.shards().size()));
-                return ExitCode.DONE;
+                print(Fields.of("upload", archived ? "complete" : "started")
+                        .with("shards", status.shards().size()));
+                return;
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 status.problems().forEach(this::problem);
-                problem("the uploads did not finish within " + waitSeconds
+                fail("the uploads did not finish within " + waitSeconds
                         + " s, and continue in the background; see braid storage status");
-                return ExitCode.FAILED;
+                return;
             }
             Thread.sleep(POLL_MS);
         }

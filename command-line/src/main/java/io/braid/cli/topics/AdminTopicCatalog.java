@@ -3,7 +3,6 @@ package io.braid.cli.topics;
 import io.braid.broker.config.RuleName;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.connection.TopicsClient;
 import io.braid.cli.console.Progress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,7 +39,7 @@ final class AdminTopicCatalog implements TopicCatalog {
     private final Admin admin;
 
     AdminTopicCatalog(ClientOptions options) {
-        admin = Admin.create(options.connected(TopicsClient.DEFAULTS));
+        admin = Admin.create(options.connected(ClientOptions.SHORT_TIMEOUTS));
     }
 
     @Override

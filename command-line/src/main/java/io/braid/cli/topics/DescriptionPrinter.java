@@ -1,10 +1,10 @@
 package io.braid.cli.topics;
 
-import io.braid.cli.connection.TopicsClient;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.Failure;
 import io.braid.cli.console.Progress;
 import io.braid.cli.topics.PartitionLogs.Log;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +80,7 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     @Override
     public void onFailure(String name, Throwable reason) {
         failed = true;
-        console.error(TopicsClient.failure(name, reason));
+        console.error(Failure.ofTopic(name, reason));
     }
 
     boolean failed() {
@@ -101,15 +101,10 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     private void print(TopicCatalog.Summary summary) {
         TopicCatalog.Listing listing = summary.topic();
         if (json) {
-            String object = Json.of(Fields.of(
-                    "topic",
-                    listing.name(),
-                    "id",
-                    listing.id().toString(),
-                    "internal",
-                    listing.internal(),
-                    "configs",
-                    summary.settings()));
+            String object = Json.of(Fields.of("topic", listing.name())
+                    .with("id", listing.id().toString())
+                    .with("internal", listing.internal())
+                    .with("configs", summary.settings()));
             console.text(object.substring(0, object.length() - 1) + ",\"partitions\":[");
             first = true;
             return;
@@ -121,17 +116,13 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
 
     private void print(TopicCatalog.Partition partition, Log log) {
         if (json) {
-            Map<String, Object> fields = Fields.of(
-                    "partition",
-                    partition.number(),
-                    "leader",
-                    partition.leader(),
-                    "replicas",
-                    partition.replicas(),
-                    "isr",
-                    partition.isr());
+            Map<String, Object> fields = Fields.of("partition", partition.number())
+                    .with("leader", partition.leader())
+                    .with("replicas", partition.replicas())
+                    .with("isr", partition.isr());
             if (logs.isPresent()) {
-                fields.putAll(Fields.of("start", log.start(), "end", log.end(), "bytes", log.bytes()));
+                fields.putAll(
+                        Fields.of("start", log.start()).with("end", log.end()).with("bytes", log.bytes()));
             }
             console.text((first ? "" : ",") + Json.of(fields));
             first = false;

@@ -1,12 +1,12 @@
 package io.braid.cli.topics;
 
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.TopicsClient;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.Failure;
 import io.braid.cli.console.Progress;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,18 +70,19 @@ final class PrefixDeletion {
                     count[0]++;
                     options.print(
                             console,
-                            Fields.of("outcome", "planned", "topic", topic.name()),
+                            Fields.of("outcome", "planned").with("topic", topic.name()),
                             "would delete " + topic.name());
                 }
             });
         }
-        options.print(console, Fields.of("planned", count[0], "prefix", prefix), "would delete " + topics(count[0]));
+        options.print(
+                console, Fields.of("planned", count[0]).with("prefix", prefix), "would delete " + topics(count[0]));
         return ExitCode.DONE;
     }
 
     private void onFailure(String description, Throwable reason) {
         failed = true;
-        console.error(TopicsClient.failure(description, reason));
+        console.error(Failure.ofTopic(description, reason));
     }
 
     private long count(TopicCatalog topics) {

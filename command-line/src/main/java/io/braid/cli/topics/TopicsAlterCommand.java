@@ -1,16 +1,17 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.TopicsClient;
+import io.braid.cli.connection.ConfigChanges;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.Fields;
+import io.braid.cli.console.Failure;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.units.Units;
 import io.braid.controller.Command.AlterPool;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,23 +19,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "alter",
-        description = "Add partitions or replicas to a topic, or change its configuration.",
-        sortOptions = false)
-final class TopicsAlterCommand implements Callable<Integer> {
+@Command(name = "alter", description = "Add partitions or replicas to a topic, or change its configuration.")
+final class TopicsAlterCommand extends ClientCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name = "";
@@ -66,61 +62,36 @@ final class TopicsAlterCommand implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
-    private final Console console;
-
-    TopicsAlterCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         if (partitions.isEmpty() && configs.isEmpty() && deleted.isEmpty() && !altersPool()) {
             throw CliException.usage(
                     "nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config"
                             + " or --delete-config");
         }
         configs = Units.plain(configs);
-        try (TopicsClient client = TopicsClient.connect(console, options)) {
-            boolean altered = alterConfigs(client) && alterPartitions(client) && alterPool();
-            if (altered) {
-                ClientLimits.warning(name, partitions.orElse(0)).ifPresent(console::error);
-                options.print(
-                        console,
-                        Fields.of("topic", name, "outcome", dryRun.outcome("altered")),
-                        dryRun.verb("alter", "altered") + " " + name);
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        try {
+            ConfigChanges changes = new ConfigChanges(configs, deleted);
+            if (!changes.isEmpty()) {
+                changes.apply(admin, new ConfigResource(ConfigResource.Type.TOPIC, name), dryRun.isSet());
             }
-            return client.exitCode();
+            partitions.ifPresent(count -> addPartitions(admin, count));
+        } catch (KafkaException e) {
+            throw CliException.failed(Failure.ofTopic(name, e), e);
         }
-    }
-
-    private boolean alterConfigs(TopicsClient client) throws InterruptedException {
-        List<AlterConfigOp> operations = new ArrayList<>();
-        configs.forEach((key, value) ->
-                operations.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        deleted.forEach(
-                key -> operations.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
-        if (operations.isEmpty()) {
-            return true;
-        }
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        return client.succeeded(
-                name,
-                client.admin()
-                        .incrementalAlterConfigs(
-                                Map.of(topic, operations), new AlterConfigsOptions().validateOnly(dryRun.isSet()))
-                        .all());
+        alterPool();
+        ClientLimits.warning(name, partitions.orElse(0)).ifPresent(console::error);
+        printChange(dryRun, "alter", "altered", Fields.of("topic", name), name);
     }
 
     private boolean altersPool() {
         return replicationFactor.isPresent() || uncleanElection.isPresent();
     }
 
-    private boolean alterPool() throws InterruptedException {
+    private void alterPool() throws InterruptedException {
         if (altersPool()) {
             try (OperatorClient operator =
                     OperatorClient.connect(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
@@ -134,7 +105,6 @@ final class TopicsAlterCommand implements Callable<Integer> {
                 throw CliException.failed("topic " + name + ": " + e.getMessage(), e);
             }
         }
-        return true;
     }
 
     /** Prints the other topics that the change affects, because they share the pool's shards. */
@@ -149,27 +119,18 @@ final class TopicsAlterCommand implements Callable<Integer> {
                 + String.join(" and ", altered) + ", which also affects "
                 + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others))
                 + more;
-        if (options.json()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("pool", pool.poolId());
-            replicationFactor.ifPresent(factor -> fields.put("replication-factor", factor));
-            uncleanElection.ifPresent(unclean -> fields.put("unclean-election", unclean));
-            fields.put("other-topics", pool.count() - 1);
-            fields.put("names", others);
-            console.line(Json.of(fields));
-        } else {
-            console.line(line);
-        }
+        print(
+                Fields.of("pool", pool.poolId())
+                        .with("replication-factor", replicationFactor)
+                        .with("unclean-election", uncleanElection)
+                        .with("other-topics", pool.count() - 1)
+                        .with("names", others),
+                line);
     }
 
-    private boolean alterPartitions(TopicsClient client) throws InterruptedException {
-        return partitions.isEmpty()
-                || client.succeeded(
-                        name,
-                        client.admin()
-                                .createPartitions(
-                                        Map.of(name, NewPartitions.increaseTo(partitions.get())),
-                                        new CreatePartitionsOptions().validateOnly(dryRun.isSet()))
-                                .all());
+    private void addPartitions(Admin admin, int count) {
+        CreatePartitionsOptions mode = new CreatePartitionsOptions().validateOnly(dryRun.isSet());
+        KafkaFutures.await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(count)), mode)
+                .all());
     }
 }

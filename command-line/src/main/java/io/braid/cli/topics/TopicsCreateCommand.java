@@ -1,30 +1,27 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.TopicsClient;
-import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.cli.units.Units;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "create", description = "Create topics.", sortOptions = false)
-final class TopicsCreateCommand implements Callable<Integer> {
+@Command(name = "create", description = "Create topics.")
+final class TopicsCreateCommand extends ClientCommand {
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topic names.")
     private List<String> names = new ArrayList<>();
@@ -61,36 +58,23 @@ final class TopicsCreateCommand implements Callable<Integer> {
             description = "Only check whether the topics could be created.")
     private boolean validateOnly;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    TopicsCreateCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         configs = Units.plain(configs);
         viewOf.ifPresent(prefix -> configs.put("view.of", prefix));
         List<NewTopic> topics = names.stream()
                 .distinct()
                 .map(name -> new NewTopic(name, partitions, replicationFactor).configs(configs))
                 .toList();
-        try (TopicsClient client = TopicsClient.connect(console, options)) {
-            CreateTopicsResult result =
-                    client.admin().createTopics(topics, new CreateTopicsOptions().validateOnly(validateOnly));
-            for (NewTopic topic : topics) {
-                report(client, result, topic.name());
-            }
-            return client.exitCode();
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        CreateTopicsResult result = admin.createTopics(topics, new CreateTopicsOptions().validateOnly(validateOnly));
+        for (NewTopic topic : topics) {
+            report(result, topic.name());
         }
     }
 
-    private void report(TopicsClient client, CreateTopicsResult result, String topic) throws InterruptedException {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("topic", topic);
+    private void report(CreateTopicsResult result, String topic) throws InterruptedException {
+        Fields line = Fields.of("topic", topic);
         try {
             result.values().get(topic).get();
             line.put("outcome", validateOnly ? "valid" : "created");
@@ -102,18 +86,15 @@ final class TopicsCreateCommand implements Callable<Integer> {
             }
         } catch (ExecutionException e) {
             if (!(Failure.root(e) instanceof TopicExistsException)) {
-                client.onFailure(topic, e);
+                fail(Failure.ofTopic(topic, e));
                 return;
             }
             if (!ifNotExists) {
-                client.onFailure(
-                        topic,
-                        CliException.failed(
-                                Failure.withFix(Failure.oneLine(e), "choose another name, or pass --if-not-exists")));
+                fail(Failure.withFix(Failure.ofTopic(topic, e), "choose another name, or pass --if-not-exists"));
                 return;
             }
             line.put("outcome", "exists");
         }
-        console.line(options.json() ? Json.of(line) : line.get("outcome") + " " + topic);
+        print(line, line.get("outcome") + " " + topic);
     }
 }

@@ -1,16 +1,12 @@
 package io.braid.cli.topics;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,9 +15,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show the configuration of topics, and the replicas, offsets and size of each partition.",
             "start is the log start offset, end is the high watermark, and bytes is the size of one replica."
-        },
-        sortOptions = false)
-final class TopicsDescribeCommand implements Callable<Integer> {
+        })
+final class TopicsDescribeCommand extends ClientCommand {
 
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topic names. Default: all topics.")
     private List<String> names = new ArrayList<>();
@@ -35,17 +30,8 @@ final class TopicsDescribeCommand implements Callable<Integer> {
     @Option(names = "--no-offsets", description = "Omit offsets and sizes, which only the partition leaders know.")
     private boolean noOffsets;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    TopicsDescribeCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         if (!names.isEmpty() && !prefix.isEmpty()) {
             throw CliException.usage("specify topic names or --prefix, not both");
         }
@@ -56,7 +42,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
                     new DescriptionPrinter(console, options.json(), Optional.ofNullable(logs), progress);
             topics.describe(names, prefix, allConfigs, printer);
             printer.flush();
-            return printer.failed() ? ExitCode.FAILED : ExitCode.DONE;
+            failUnless(!printer.failed());
         }
     }
 }

@@ -1,22 +1,13 @@
 package io.braid.cli.topics;
 
-import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.Progress;
-import io.braid.protocol.json.Json;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.Callable;
+import io.braid.protocol.json.Fields;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "list",
-        description = "List topics. For a view, also shows the prefix that it covers.",
-        sortOptions = false)
-final class TopicsListCommand implements Callable<Integer> {
+@Command(name = "list", description = "List topics. For a view, also shows the prefix that it covers.")
+final class TopicsListCommand extends ClientCommand {
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only topics whose names start with this prefix.")
     private String prefix = "";
@@ -24,17 +15,8 @@ final class TopicsListCommand implements Callable<Integer> {
     @Option(names = "--internal", description = "Include internal topics.")
     private boolean internal;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    TopicsListCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() {
+    protected void run() {
         try (TopicCatalog topics = TopicCatalog.open(options);
                 Progress progress = Progress.ofOutput(console, "topics")) {
             topics.list(prefix, topic -> {
@@ -43,21 +25,15 @@ final class TopicsListCommand implements Callable<Integer> {
                     progress.add(1);
                 }
             });
-            return ExitCode.DONE;
         }
     }
 
     private void print(TopicCatalog.Listing topic) {
-        if (!options.json()) {
-            console.line(
-                    topic.name() + topic.viewOf().map(of -> " view-of=" + of).orElse(""));
-            return;
-        }
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("topic", topic.name());
-        line.put("id", topic.id().toString());
-        line.put("internal", topic.internal());
-        topic.viewOf().ifPresent(of -> line.put("viewOf", of));
-        console.line(Json.of(line));
+        print(
+                Fields.of("topic", topic.name())
+                        .with("id", topic.id())
+                        .with("internal", topic.internal())
+                        .with("viewOf", topic.viewOf()),
+                topic.name() + topic.viewOf().map(of -> " view-of=" + of).orElse(""));
     }
 }

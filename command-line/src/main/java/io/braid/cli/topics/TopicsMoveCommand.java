@@ -3,9 +3,6 @@ package io.braid.cli.topics;
 import io.braid.broker.operator.DescribeMovesRequest;
 import io.braid.broker.operator.DescribeMovesResponse;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.Command.MovePartitions;
@@ -13,6 +10,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
 import io.braid.image.ShardImage;
+import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,8 +30,7 @@ import picocli.CommandLine.Parameters;
             "Move partitions to another shard, or change one topic's replication factor.",
             "A move copies the partition while clients keep using it, and continues across restarts and failures."
                     + " It does not affect other partitions."
-        },
-        sortOptions = false)
+        })
 final class TopicsMoveCommand extends OperatorCommand {
     private static final long WATCH_MS = 1_000;
 
@@ -65,10 +62,6 @@ final class TopicsMoveCommand extends OperatorCommand {
     private PartitionSelection selection;
     private MoveStep.Action action;
 
-    TopicsMoveCommand(Console console) {
-        super(console);
-    }
-
     @Override
     protected void check() {
         selection = new PartitionSelection(arguments);
@@ -91,30 +84,28 @@ final class TopicsMoveCommand extends OperatorCommand {
     }
 
     @Override
-    protected int run(OperatorClient client) throws IOException, InterruptedException {
-        boolean accepted = true;
+    protected void run(OperatorClient client) throws IOException, InterruptedException {
         Set<Integer> pools = new HashSet<>();
         for (String topic : selection.topics()) {
-            accepted &= submit(client, topic, pools);
+            submit(client, topic, pools);
         }
-        if (wait && accepted) {
+        if (wait && !hasFailed()) {
             for (String topic : selection.topics()) {
                 watch(client, topic);
             }
             awaitShards(client, pools);
         }
-        return accepted ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** Prints each distinct error once, and returns whether there was none. Adds the topic's pools to {@code pools}. */
-    private boolean submit(OperatorClient client, String name, Set<Integer> pools)
+    /** Prints each distinct error once. Adds the topic's pools to {@code pools}. */
+    private void submit(OperatorClient client, String name, Set<Integer> pools)
             throws IOException, InterruptedException {
         DescribeMovesResponse topic = TopicsMovesCommand.describe(client, name);
         int[] partitions = selection.numbersOf(name, topic.partitionCount());
         if (!cancel && partitions.length > Limits.MAX_RELOCATIONS) {
-            problem("at most " + Limits.MAX_RELOCATIONS + " partitions of topic " + name
+            fail("at most " + Limits.MAX_RELOCATIONS + " partitions of topic " + name
                     + " can move individually; use braid shards move or braid topics alter");
-            return false;
+            return;
         }
         if (wait && !cancel) {
             client.describe(name).topics().forEach(pool -> pools.add(pool.poolId()));
@@ -133,12 +124,13 @@ final class TopicsMoveCommand extends OperatorCommand {
                 if (item.ok()) {
                     accepted++;
                 } else if (item.error() != Errors.NO_REASSIGNMENT_IN_PROGRESS && errors.add(item.message())) {
-                    problem(name + ":" + steps.get(i).partition() + ": " + item.message());
+                    fail(name + ":" + steps.get(i).partition() + ": " + item.message());
                 }
             }
         }
-        print(Fields.of("topic", name, "partitions", partitions.length, cancel ? "cancelled" : "accepted", accepted));
-        return errors.isEmpty();
+        print(Fields.of("topic", name)
+                .with("partitions", partitions.length)
+                .with(cancel ? "cancelled" : "accepted", accepted));
     }
 
     private void watch(OperatorClient client, String topic) throws IOException, InterruptedException {

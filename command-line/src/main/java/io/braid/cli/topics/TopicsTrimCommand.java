@@ -1,23 +1,21 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.TopicsClient;
-import io.braid.cli.console.Console;
 import io.braid.cli.console.DryRun;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Failure;
-import io.braid.cli.console.Fields;
 import io.braid.cli.console.Progress;
 import io.braid.cli.offsets.OffsetLookup;
 import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.units.TimeArgument;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,9 +30,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Delete the oldest records of partitions by advancing their log start offsets.",
             "Prints the partitions that lose records."
-        },
-        sortOptions = false)
-final class TopicsTrimCommand implements Callable<Integer> {
+        })
+final class TopicsTrimCommand extends ClientCommand {
 
     /** The limit for error lines, because one cause can affect every partition. */
     private static final int MAX_ERRORS = 20;
@@ -71,24 +68,16 @@ final class TopicsTrimCommand implements Callable<Integer> {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
     private final Map<String, Boolean> allowed = new HashMap<>();
     private long errors;
     private boolean printed;
 
-    TopicsTrimCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         List<List<TopicPartition>> chunks = new PartitionSelection(topics).chunks(options);
-        try (TopicsClient client = TopicsClient.connect(console, options);
-                OffsetLookup logs = OffsetLookup.open(options, client.admin());
-                RecordDeletion deletion = new RecordDeletion(options, client.admin());
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        try (OffsetLookup logs = OffsetLookup.open(options, admin);
+                RecordDeletion deletion = new RecordDeletion(options, admin);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
             for (List<TopicPartition> chunk : chunks) {
                 trim(logs, deletion, chunk);
@@ -100,7 +89,6 @@ final class TopicsTrimCommand implements Callable<Integer> {
         } else if (errors == 0 && !printed) {
             console.error("nothing to trim: no partition has records before that position");
         }
-        return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
 
     private void trim(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk)
@@ -125,7 +113,7 @@ final class TopicsTrimCommand implements Callable<Integer> {
             long end = ends.get(partition);
             long offset = firstKept(start, end, timed.getOrDefault(partition, -1L));
             if (offset > end) {
-                fail(name(partition) + ": offset " + offset + " is past the end offset " + end
+                reject(name(partition) + ": offset " + offset + " is past the end offset " + end
                         + "; pass --before latest to delete all records");
             } else if (offset > start) {
                 plan.put(partition.partition(), offset);
@@ -167,7 +155,7 @@ final class TopicsTrimCommand implements Callable<Integer> {
                             Failure.oneLine(error.exception("trimming requires the delete operation"));
                         default -> null; // Other errors concern only this partition.
                     });
-            problem.ifPresent(text -> fail("topic " + topic + ": " + text));
+            problem.ifPresent(text -> reject("topic " + topic + ": " + text));
             allowed.put(topic, problem.isEmpty());
         }
         return allowed.get(topic);
@@ -175,25 +163,19 @@ final class TopicsTrimCommand implements Callable<Integer> {
 
     private void print(TopicPartition partition, long before, long offset) {
         printed = true;
-        options.print(
-                console,
-                Fields.of(
-                        "topic",
-                        partition.topic(),
-                        "partition",
-                        partition.partition(),
-                        "before",
-                        before,
-                        "offset",
-                        offset,
-                        "outcome",
-                        dryRun.outcome("trimmed")),
-                dryRun.verb("trim", "trimmed") + " " + partition.topic() + " partition=" + partition.partition()
-                        + " from=" + before + " to=" + offset);
+        printChange(
+                dryRun,
+                "trim",
+                "trimmed",
+                Fields.of("topic", partition.topic())
+                        .with("partition", partition.partition())
+                        .with("before", before)
+                        .with("offset", offset),
+                partition.topic() + " partition=" + partition.partition() + " from=" + before + " to=" + offset);
     }
 
     private void onFailure(TopicPartition partition, Throwable error) {
-        fail(
+        reject(
                 Failure.root(error) instanceof UnknownTopicOrPartitionException
                         ? name(partition) + " does not exist"
                         : name(partition) + ": " + Failure.oneLine(error));
@@ -203,9 +185,9 @@ final class TopicsTrimCommand implements Callable<Integer> {
         return "partition " + partition.partition() + " of topic " + partition.topic();
     }
 
-    private void fail(String message) {
+    private void reject(String message) {
         if (++errors <= MAX_ERRORS) {
-            console.error(message);
+            fail(message);
         }
     }
 }

@@ -1,25 +1,19 @@
 package io.braid.cli.topics;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Progress;
 import io.braid.cli.units.Units;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.TopicSum;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -28,9 +22,8 @@ import picocli.CommandLine.Option;
             "Show the total number of topics, partitions, records and bytes.",
             "Records are counted from the log start offset to the log end offset. Bytes are counted for"
                     + " one replica."
-        },
-        sortOptions = false)
-final class TopicsUsageCommand implements Callable<Integer> {
+        })
+final class TopicsUsageCommand extends ClientCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** The maximum number of sums to keep between the two samples. */
     private static final int MAX_SAMPLED = 100_000;
@@ -56,17 +49,8 @@ final class TopicsUsageCommand implements Callable<Integer> {
             description = "Measure the write rate over SECONDS.")
     private int sampleSeconds;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    TopicsUsageCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         if (separator.isEmpty()) {
             throw CliException.usage("--separator must not be empty");
         }
@@ -87,7 +71,6 @@ final class TopicsUsageCommand implements Callable<Integer> {
             }
             double seconds = (System.nanoTime() - beganNs) / 1e9;
             sample(pages, sum -> print(sum, before.getOrDefault(sum.prefix(), sum), seconds));
-            return ExitCode.DONE;
         }
     }
 
@@ -106,22 +89,16 @@ final class TopicsUsageCommand implements Callable<Integer> {
     }
 
     private void print(TopicSum sum, TopicSum before, double seconds) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("prefix", sum.prefix());
-        line.put("topics", sum.topics());
-        line.put("partitions", sum.partitions());
-        line.put("records", sum.records());
-        line.put("bytes", sum.bytes());
+        Fields line = Fields.of("prefix", sum.prefix())
+                .with("topics", sum.topics())
+                .with("partitions", sum.partitions())
+                .with("records", sum.records())
+                .with("bytes", sum.bytes());
         if (sampleSeconds > 0) {
             line.put("records-per-second", Math.round(Math.max(0, sum.written() - before.written()) / seconds));
             line.put("bytes-per-second", Math.round(bytesWritten(before, sum) / seconds));
         }
-        console.line(
-                options.json()
-                        ? Json.of(line)
-                        : line.entrySet().stream()
-                                .map(entry -> entry.getKey() + "=" + entry.getValue())
-                                .collect(Collectors.joining(" ")));
+        print(line, Fields.text(line));
     }
 
     /**

@@ -1,23 +1,18 @@
 package io.braid.cli.transactions;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.units.Units;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,14 +23,12 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "list",
-        description = "List transactional ids with their producer id and the state of their latest transaction.",
-        sortOptions = false)
-final class TransactionsListCommand implements Callable<Integer> {
+        description = "List transactional ids with their producer id and the state of their latest transaction.")
+final class TransactionsListCommand extends ClientCommand {
 
     @Option(
             names = "--state",
@@ -51,32 +44,21 @@ final class TransactionsListCommand implements Callable<Integer> {
             description = "Only ids whose latest transaction started more than SECONDS ago. Accepts units, as in 10m.")
     private int openForS = -1;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    TransactionsListCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws InterruptedException, ExecutionException {
         Set<TransactionState> wanted = states();
         if (PageClient.list(options, PageApis.TRANSACTIONS, pages -> print(pages, wanted))) {
-            return ExitCode.DONE;
+            return;
         }
         ListTransactionsOptions filter = new ListTransactionsOptions().filterStates(wanted);
         if (openForS >= 0) {
             filter.filterOnDuration(openForS * 1000L);
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            List<TransactionListing> found = admin.listTransactions(filter).all().get().stream()
-                    .sorted(Comparator.comparing(TransactionListing::transactionalId))
-                    .toList();
-            found.forEach(this::print);
-            return ExitCode.DONE;
-        }
+        Admin admin = connect();
+        List<TransactionListing> found = admin.listTransactions(filter).all().get().stream()
+                .sorted(Comparator.comparing(TransactionListing::transactionalId))
+                .toList();
+        found.forEach(this::print);
     }
 
     private void print(PageClient pages, Set<TransactionState> wanted) {
@@ -116,14 +98,10 @@ final class TransactionsListCommand implements Callable<Integer> {
     }
 
     private void print(TransactionListing one) {
-        if (!options.json()) {
-            console.line(one.transactionalId() + " state=" + one.state() + " producer=" + one.producerId());
-            return;
-        }
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("transactionalId", one.transactionalId());
-        line.put("state", one.state().toString());
-        line.put("producer", one.producerId());
-        console.line(Json.of(line));
+        print(
+                Fields.of("transactionalId", one.transactionalId())
+                        .with("state", one.state().toString())
+                        .with("producer", one.producerId()),
+                one.transactionalId() + " state=" + one.state() + " producer=" + one.producerId());
     }
 }

@@ -1,11 +1,10 @@
 package io.braid.cli.users;
 
-import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
-import io.braid.cli.console.Fields;
 import io.braid.cli.secure.SecretFile;
+import io.braid.protocol.json.Fields;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,16 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,9 +29,8 @@ import picocli.CommandLine.Parameters;
             "Set a user's password, creating the user if necessary. Prompts for the password on a"
                     + " terminal; otherwise reads the first line of standard input.",
             "The password is valid for SCRAM-SHA-256, SCRAM-SHA-512 and PLAIN."
-        },
-        sortOptions = false)
-final class UsersSetCommand implements Callable<Integer> {
+        })
+final class UsersSetCommand extends ClientCommand {
     private static final int ITERATIONS = 4096;
     private static final List<ScramMechanism> MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
@@ -51,17 +46,8 @@ final class UsersSetCommand implements Callable<Integer> {
                     + " user's credentials.")
     private Path file;
 
-    @Mixin
-    private ClientOptions options = new ClientOptions();
-
-    private final Console console;
-
-    UsersSetCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws InterruptedException, ExecutionException, IOException {
+    protected void run() throws InterruptedException, ExecutionException, IOException {
         if (!StandardCharsets.US_ASCII.newEncoder().canEncode(user)) {
             throw CliException.usage("SCRAM supports only ASCII user names, not " + user);
         }
@@ -76,24 +62,21 @@ final class UsersSetCommand implements Callable<Integer> {
             password = SecretFile.newPassword();
             properties = Optional.of(ClientFile.forUser(user, password, options.given()));
         }
-        try (Admin admin = Admin.create(options.connected(Map.of()))) {
-            if (properties.isPresent()) {
-                SecretFile.write(file, properties.get());
-            }
-            try {
-                set(admin, password);
-            } catch (ExecutionException | RuntimeException e) {
-                if (properties.isPresent()) {
-                    Files.deleteIfExists(file);
-                }
-                throw e;
-            }
-            options.print(
-                    console,
-                    Fields.of("user", user, "outcome", "set", "file", file),
-                    "set the password of " + user + (file == null ? "" : " and wrote it to " + file));
-            return ExitCode.DONE;
+        Admin admin = connect();
+        if (properties.isPresent()) {
+            SecretFile.write(file, properties.get());
         }
+        try {
+            set(admin, password);
+        } catch (ExecutionException | RuntimeException e) {
+            if (properties.isPresent()) {
+                Files.deleteIfExists(file);
+            }
+            throw e;
+        }
+        print(
+                Fields.of("user", user).with("outcome", "set").with("file", file),
+                "set the password of " + user + (file == null ? "" : " and wrote it to " + file));
     }
 
     private String password() throws IOException {
