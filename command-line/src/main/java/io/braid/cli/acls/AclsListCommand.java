@@ -1,9 +1,10 @@
 package io.braid.cli.acls;
 
+import io.braid.broker.handler.PageCollector.Page;
+import io.braid.broker.operations.Listings;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
-import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,19 +37,21 @@ final class AclsListCommand extends ClientCommand {
     }
 
     private void print(PageClient pages) {
-        List<Function<String, MergedPages.Page<AclBinding>>> filters = new ArrayList<>();
+        Listings listings = new Listings(pages.anyBroker("a page"));
+        List<Function<String, Page<AclBinding>>> filters = new ArrayList<>();
         for (AclBindingFilter filter : selection.filters()) {
             ApiMessage request = new DescribeAclsRequest.Builder(filter)
                     .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
                     .data();
-            filters.add(after -> {
-                ListPageResponse page = pages.page(PageApis.ACLS, after, request);
-                List<AclBinding> acls =
-                        DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page.response()).resources());
-                return new MergedPages.Page<>(
-                        acls.stream().sorted(AclLines.ORDER).toList(), page.next());
-            });
+            filters.add(
+                    after -> PageClient.await(listings.page(PageApis.ACLS, after, request, AclsListCommand::sorted)));
         }
         MergedPages.forEach(filters, AclLines.ORDER, acl -> AclLines.print(console, options.json(), acl));
+    }
+
+    private static List<AclBinding> sorted(ApiMessage page) {
+        return DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page).resources()).stream()
+                .sorted(AclLines.ORDER)
+                .toList();
     }
 }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -107,6 +108,13 @@ public final class ClientOptions {
     public void setUp(ClientConfig.Builder client) {
         client.clientId(CLIENT_ID);
         security().applyTo(client);
+    }
+
+    /** Returns the configuration of a Braid client, after checking that a broker is reachable. */
+    public ClientConfig.Builder config(Duration timeout) {
+        ClientConfig.Builder config = ClientConfig.builder(reachable()).requestTimeout(timeout);
+        setUp(config);
+        return config;
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.braid.cli.connection;
 
+import io.braid.broker.handler.PageCollector.Page;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -14,13 +14,6 @@ import java.util.function.Function;
  */
 public final class MergedPages {
     private MergedPages() {}
-
-    /**
-     * One page from a source.
-     *
-     * @param next the cursor of the next page, or "" if this is the last page
-     */
-    public record Page<T>(List<T> entries, String next) {}
 
     /** A source and its buffered entries. */
     private static final class Source<T> {

@@ -1,39 +1,35 @@
 package io.braid.cli.connection;
 
+import io.braid.broker.handler.PageCollector.Page;
+import io.braid.broker.operations.Listings;
+import io.braid.broker.operations.RequestSender;
 import io.braid.cli.console.Failure;
 import io.braid.client.BrokerRequests;
-import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.client.Coordinator;
 import io.braid.client.network.BrokerLink;
+import io.braid.client.routing.BrokerNode;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
-import io.braid.protocol.page.ListPageRequest;
-import io.braid.protocol.page.ListPageResponse;
-import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.PageResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Requests pages from brokers with Braid's own client. Confined to one thread. Methods block unless they return a future, retry retriable errors,
  * and throw the cause of a failed request.
  */
 public final class PageClient implements AutoCloseable {
-    /** Errors that are returned to the caller, because an immediate retry on the same broker would not help. */
-    private static final Set<Errors> RETURNED_ERRORS = Set.of(Errors.NOT_COORDINATOR, Errors.THROTTLING_QUOTA_EXCEEDED);
 
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(60);
 
@@ -49,9 +45,7 @@ public final class PageClient implements AutoCloseable {
      */
     public PageClient(ClientOptions options, Duration timeout) {
         this.timeout = timeout;
-        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(timeout);
-        options.setUp(config);
-        cluster = ClusterClient.open(config.build());
+        cluster = ClusterClient.open(options.config(timeout).build());
     }
 
     public <T> T request(String about, Function<BrokerLink, CompletableFuture<T>> query) {
@@ -98,13 +92,6 @@ public final class PageClient implements AutoCloseable {
         return request("the list of brokers", link -> BrokerRequests.all(link, timeout));
     }
 
-    public int coordinatorOf(String group) {
-        return request(
-                        "the coordinator of group " + group,
-                        link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, timeout))
-                .id();
-    }
-
     /** Returns whether every broker supports the given paged API. Older Braid brokers and Kafka brokers do not. */
     public boolean supports(short api) {
         return brokers().stream()
@@ -113,16 +100,6 @@ public final class PageClient implements AutoCloseable {
                         "its API versions",
                         link -> CompletableFuture.completedFuture(
                                 link.versions().speaks(api)))));
-    }
-
-    /** Requests a page of a Kafka list response from any broker. */
-    public ListPageResponse page(short api, String after, ApiMessage query) {
-        return page(api, new ListPageRequest(api, after, query), ListPageResponse.class);
-    }
-
-    /** Requests a page of a Kafka list response from the given broker. */
-    public ListPageResponse page(int broker, short api, String after, ApiMessage query) {
-        return page(broker, api, new ListPageRequest(api, after, query), ListPageResponse.class);
     }
 
     /**
@@ -143,29 +120,29 @@ public final class PageClient implements AutoCloseable {
         }
     }
 
-    /** Requests a page from any broker. */
-    public <T extends PageResponse> T page(short api, ApiMessage request, Class<T> type) {
-        return request("a page", link -> page(link, api, request, type));
+    /** Returns a sender to any broker. {@code about} names the requested data in a timeout's message. */
+    public RequestSender anyBroker(String about) {
+        return (request, version) -> send(about, link -> new LinkSender(link, timeout).exchange(request, version));
     }
 
-    /** Requests a page from the given broker. */
-    public <T extends PageResponse> T page(int broker, short api, ApiMessage request, Class<T> type) {
-        return await(cluster.askBroker(broker, "a page", link -> page(link, api, request, type)));
+    /** Returns a sender of page requests to one broker. */
+    public RequestSender broker(int id) {
+        return (request, version) ->
+                cluster.askBroker(id, "a page", link -> new LinkSender(link, timeout).exchange(request, version));
     }
 
-    private <T extends PageResponse> CompletableFuture<T> page(
-            BrokerLink link, short api, ApiMessage request, Class<T> type) {
-        if (!link.versions().speaks(api)) {
-            throw new UnsupportedVersionException("broker " + link.node().id() + " does not support "
-                    + PageApis.api(api).name());
-        }
-        return link.send(api, PageApis.VERSION, request, timeout).thenApply(response -> {
-            T page = type.cast(response);
-            if (!RETURNED_ERRORS.contains(page.error())) {
-                page.error().maybeThrow();
-            }
-            return page;
-        });
+    public CompletableFuture<BrokerNode> coordinatorOf(String group) {
+        return send(
+                "the coordinator of group " + group,
+                link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, timeout));
+    }
+
+    /** Merges the lists of all brokers. {@code pages} requests the page after a cursor. */
+    public <T> void merge(
+            BiFunction<Listings, String, CompletableFuture<Page<T>>> pages, Comparator<T> order, Consumer<T> each) {
+        List<Function<String, Page<T>>> sources = new ArrayList<>();
+        brokers().forEach(id -> sources.add(after -> await(pages.apply(new Listings(broker(id)), after))));
+        MergedPages.forEach(sources, order, each);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.console.Failure;
+import io.braid.cli.connection.PageClient;
 import io.braid.cli.offsets.ViewShifts;
 import io.braid.client.ClusterClient;
 import io.braid.client.consumer.Consumer;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NetworkException;
@@ -60,7 +59,7 @@ final class ConsumerSource implements RecordSource {
         }
         List<CompletableFuture<OptionalInt>> counts =
                 topics.stream().map(cluster()::countPartitions).toList();
-        return counts.stream().map(ConsumerSource::await).toList();
+        return counts.stream().map(PageClient::await).toList();
     }
 
     /**
@@ -77,7 +76,7 @@ final class ConsumerSource implements RecordSource {
                 + Math.min(
                         DIRECT_ROUTE_WAIT.toNanos(),
                         config.client().requestTimeout().toNanos() / 2);
-        return await(cluster().ask("its APIs", link -> {
+        return PageClient.await(cluster().ask("its APIs", link -> {
             boolean scans = link.versions().speaks(ScanApis.SCAN_FETCH);
             if (!scans
                     && !link.versions().speaks(WatchApi.KEY)
@@ -88,14 +87,6 @@ final class ConsumerSource implements RecordSource {
             return CompletableFuture.completedFuture(
                     scans ? Optional.of(link.node().address()) : Optional.empty());
         }));
-    }
-
-    private static <T> T await(CompletableFuture<T> result) {
-        try {
-            return result.join();
-        } catch (CompletionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
-        }
     }
 
     @Override

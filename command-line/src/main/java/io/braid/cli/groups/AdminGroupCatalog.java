@@ -1,7 +1,6 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.group.consumer.Membership;
-import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
@@ -11,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -81,13 +79,7 @@ final class AdminGroupCatalog implements GroupCatalog {
                         member(member),
                         OptionalInt.of(member.assignment().topicPartitions().size())));
         for (int i = 0; i < partitions.size(); i++) {
-            GroupPartitionTable.Row row = partitions.row(i);
-            visitor.onPartition(new Partition(
-                    row.partition(),
-                    Optional.ofNullable(row.committed()),
-                    Optional.ofNullable(row.end()),
-                    Optional.ofNullable(row.lag()),
-                    Optional.ofNullable(row.member()).map(AdminGroupCatalog::member)));
+            visitor.onPartition(partitions.row(i));
         }
         visitor.onEnd();
     }
@@ -139,7 +131,7 @@ final class AdminGroupCatalog implements GroupCatalog {
                 .get(id));
     }
 
-    private static GroupMember member(MemberDescription member) {
+    static GroupMember member(MemberDescription member) {
         return new GroupMember(
                 member.consumerId(), member.groupInstanceId().orElse(""), member.clientId(), member.host());
     }

@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.operations.GroupPartition;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
 import io.braid.protocol.page.GroupMember;
@@ -7,7 +8,6 @@ import io.braid.protocol.page.GroupsPageResponse.Group;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.apache.kafka.common.GroupType;
@@ -43,14 +43,6 @@ public interface GroupCatalog extends AutoCloseable {
     /** The group-level fields, which are reported first. */
     record Summary(String id, String type, String state, String assignor, int coordinator, int members, long lag) {}
 
-    /** A partition that is assigned to a member or has a committed offset. Unknown values are empty. */
-    record Partition(
-            TopicPartition name,
-            Optional<Long> committed,
-            Optional<Long> end,
-            Optional<Long> lag,
-            Optional<GroupMember> member) {}
-
     /** Receives the description of one group. */
     interface Visitor {
         void onGroup(Summary group);
@@ -59,7 +51,7 @@ public interface GroupCatalog extends AutoCloseable {
         void onMember(GroupMember member, OptionalInt partitions);
 
         /** Receives a partition, in partition order. */
-        void onPartition(Partition partition);
+        void onPartition(GroupPartition partition);
 
         /** Marks the end of the group. */
         void onEnd();

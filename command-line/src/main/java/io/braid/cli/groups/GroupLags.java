@@ -1,18 +1,21 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.operations.GroupLag;
+import io.braid.broker.operations.GroupOperations;
+import io.braid.broker.operations.LagSum;
+import io.braid.broker.operations.RequestSender;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.DetailRequests;
+import io.braid.cli.connection.LinkSender;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.client.BrokerRequests;
 import io.braid.client.Coordinator;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.BrokerNode;
-import io.braid.protocol.page.GroupPartitionsRequest;
-import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.PageApis;
-import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.page.PageResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -55,8 +59,10 @@ final class GroupLags implements AutoCloseable {
         if (inFlight.size() == MAX_IN_FLIGHT) {
             passOn();
         }
-        inFlight.add(new Pending(
-                group, sum(group.id(), PartitionCursor.START, System.nanoTime() + GROUP_TIMEOUT.toNanos())));
+        long deadlineNs = System.nanoTime() + GROUP_TIMEOUT.toNanos();
+        RequestSender coordinator = (request, version) -> send(group.id(), request, deadlineNs);
+        LagSum sum = new LagSum(new GroupOperations(coordinator, group.id()), false, () -> false);
+        inFlight.add(new Pending(group, sum.total().thenApply(GroupLag::records)));
     }
 
     /** Passes on the remaining groups. */
@@ -71,22 +77,17 @@ final class GroupLags implements AutoCloseable {
         each.accept(next.group(), requests.await(next.lag(), "the lag of some groups is unknown"));
     }
 
-    /** Sums the pages that start at {@code from}, and follows the coordinator if it moves. */
-    private CompletableFuture<Long> sum(String group, PartitionCursor from, long deadlineNs) {
+    /** Requests a page, and follows the coordinator if it moves. */
+    private CompletableFuture<ApiMessage> send(String group, ApiMessage request, long deadlineNs) {
         if (System.nanoTime() - deadlineNs >= 0) {
             return CompletableFuture.failedFuture(CliException.failed("summing group " + group + " takes more than "
                     + GROUP_TIMEOUT.toSeconds() + " s; run 'braid groups describe', which has no time limit"));
         }
         return requests.send(DetailRequests.ANY_BROKER, "a coordinator", link -> coordinator(link, group))
-                .thenCompose(coordinator -> requests.send(coordinator.id(), "the lag", link -> page(link, group, from)))
-                .thenCompose(page -> {
-                    if (page.error() == Errors.NOT_COORDINATOR) {
-                        return sum(group, from, deadlineNs);
-                    }
-                    return page.next().isStart()
-                            ? CompletableFuture.completedFuture(page.lag())
-                            : sum(group, page.next(), deadlineNs).thenApply(rest -> page.lag() + rest);
-                });
+                .thenCompose(coordinator -> requests.send(coordinator.id(), "the lag", link -> page(link, request)))
+                .thenCompose(page -> page.error() == Errors.NOT_COORDINATOR
+                        ? send(group, request, deadlineNs)
+                        : CompletableFuture.completedFuture(page));
     }
 
     private static CompletableFuture<BrokerNode> coordinator(BrokerLink link, String group) {
@@ -94,21 +95,9 @@ final class GroupLags implements AutoCloseable {
         return BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, DetailRequests.TIMEOUT);
     }
 
-    private static CompletableFuture<GroupPartitionsResponse> page(
-            BrokerLink link, String group, PartitionCursor from) {
+    private static CompletableFuture<PageResponse> page(BrokerLink link, ApiMessage request) {
         requirePages(link);
-        return link.send(
-                        PageApis.GROUP_PARTITIONS,
-                        PageApis.VERSION,
-                        new GroupPartitionsRequest(group, from, true),
-                        DetailRequests.TIMEOUT)
-                .thenApply(response -> {
-                    GroupPartitionsResponse page = (GroupPartitionsResponse) response;
-                    if (page.error() != Errors.NOT_COORDINATOR) {
-                        page.error().maybeThrow();
-                    }
-                    return page;
-                });
+        return new LinkSender(link, DetailRequests.TIMEOUT).request(request, PageApis.VERSION, PageResponse.class);
     }
 
     private static void requirePages(BrokerLink link) {

@@ -1,12 +1,17 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.operations.GroupPartition;
 import io.braid.cli.offsets.OffsetLookup;
+import io.braid.protocol.page.GroupMember;
+import io.braid.protocol.page.GroupPartitionsResponse;
+import io.braid.protocol.page.GroupPartitionsResponse.Partition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
@@ -21,31 +26,23 @@ final class GroupPartitionTable {
     /** The number of partitions per request. */
     static final int CHUNK_SIZE = 10_000;
 
-    private static final int NO_OWNER = -1;
-    private static final long UNKNOWN = -1;
+    private static final int UNKNOWN = GroupPartitionsResponse.NONE;
 
     private final List<TopicPartition> partitions;
-    private final List<MemberDescription> members;
+    private final List<GroupMember> members;
     private final int[] owners; // index into members
     private final long[] committed;
     private final long[] ends;
 
     private GroupPartitionTable(List<TopicPartition> partitions, List<MemberDescription> members) {
         this.partitions = partitions;
-        this.members = members;
+        this.members = members.stream().map(AdminGroupCatalog::member).toList();
         owners = new int[partitions.size()];
         committed = new long[partitions.size()];
         ends = new long[partitions.size()];
-        Arrays.fill(owners, NO_OWNER);
+        Arrays.fill(owners, UNKNOWN);
         Arrays.fill(committed, UNKNOWN);
         Arrays.fill(ends, UNKNOWN);
-    }
-
-    /** One partition. Unknown values are null. */
-    record Row(TopicPartition partition, Long committed, Long end, MemberDescription member) {
-        Long lag() {
-            return committed == null || end == null ? null : Long.valueOf(Math.max(0, end - committed));
-        }
     }
 
     /** Fetches the owner, committed offset and log end offset of each partition of a group. */
@@ -64,8 +61,8 @@ final class GroupPartitionTable {
             Map<TopicPartition, Long> committed = client.committed(group.groupId(), some);
             Map<TopicPartition, Long> ends = client.offsets(some, OffsetLookup.LATEST);
             for (int i = from; i < to; i++) {
-                all.committed[i] = committed.getOrDefault(all.partitions.get(i), UNKNOWN);
-                all.ends[i] = ends.getOrDefault(all.partitions.get(i), UNKNOWN);
+                all.committed[i] = committed.getOrDefault(all.partitions.get(i), (long) UNKNOWN);
+                all.ends[i] = ends.getOrDefault(all.partitions.get(i), (long) UNKNOWN);
             }
         }
         return all;
@@ -88,22 +85,16 @@ final class GroupPartitionTable {
         return partitions.size();
     }
 
-    Row row(int index) {
-        return new Row(
-                partitions.get(index),
-                committed[index] == UNKNOWN ? null : committed[index],
-                ends[index] == UNKNOWN ? null : ends[index],
-                owners[index] == NO_OWNER ? null : members.get(owners[index]));
+    GroupPartition row(int index) {
+        TopicPartition name = partitions.get(index);
+        Partition offsets = new Partition(name.partition(), committed[index], ends[index], owners[index]);
+        return GroupPartition.of(name.topic(), offsets, members);
     }
 
     /** Returns the total lag of the partitions whose committed offset and log end offset are both known. */
     long lag() {
-        long lag = 0;
-        for (int i = 0; i < committed.length; i++) {
-            if (committed[i] != UNKNOWN && ends[i] != UNKNOWN) {
-                lag += Math.max(0, ends[i] - committed[i]);
-            }
-        }
-        return lag;
+        return IntStream.range(0, size())
+                .mapToLong(i -> row(i).lag().orElse(0L))
+                .sum();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.operations.GroupPartition;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
@@ -93,7 +94,7 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
         public void onMember(GroupMember member, OptionalInt partitions) {}
 
         @Override
-        public void onPartition(GroupCatalog.Partition partition) {
+        public void onPartition(GroupPartition partition) {
             if (!partition.name().topic().equals(topic)) {
                 flush();
                 topic = partition.name().topic();

@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.broker.operations.GroupPartition;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
@@ -91,7 +92,7 @@ final class GroupsDescribeCommand extends ClientCommand {
         }
 
         @Override
-        public void onPartition(GroupCatalog.Partition partition) {
+        public void onPartition(GroupPartition partition) {
             console.line("  topic=" + partition.name().topic() + " partition="
                     + partition.name().partition() + " committed=" + text(partition.committed()) + " end="
                     + text(partition.end()) + " lag=" + text(partition.lag()) + " member="
@@ -140,7 +141,7 @@ final class GroupsDescribeCommand extends ClientCommand {
         }
 
         @Override
-        public void onPartition(GroupCatalog.Partition partition) {
+        public void onPartition(GroupPartition partition) {
             beginPartitions();
             next(Fields.of("topic", partition.name().topic())
                     .with("partition", partition.name().partition())

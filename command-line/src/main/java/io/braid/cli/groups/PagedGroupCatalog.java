@@ -1,31 +1,31 @@
 package io.braid.cli.groups;
 
+import static io.braid.cli.connection.PageClient.await;
+
 import io.braid.broker.group.consumer.Membership;
-import io.braid.broker.peer.HighWatermarksRequest.Partition;
+import io.braid.broker.operations.GroupOperations;
+import io.braid.broker.operations.GroupPartition;
+import io.braid.broker.operations.LagSum;
+import io.braid.broker.operations.RequestSender;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
-import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.page.GroupMembersResponse;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
-import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.GroupsPageRequest;
-import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
 import io.braid.protocol.page.PartitionCursor;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -33,7 +33,6 @@ import org.apache.kafka.common.protocol.Errors;
 /** A catalog based on Braid's paged APIs. Holds at most one page per broker in memory. */
 final class PagedGroupCatalog implements GroupCatalog {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int NONE = GroupPartitionsResponse.NONE;
 
     private final PageClient pages;
 
@@ -47,80 +46,55 @@ final class PagedGroupCatalog implements GroupCatalog {
 
     @Override
     public void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each) {
-        List<Function<String, MergedPages.Page<Group>>> brokers = new ArrayList<>();
-        for (int broker : pages.brokers()) {
-            brokers.add(after -> {
-                GroupsPageResponse page = pages.page(
-                        broker,
-                        PageApis.GROUPS,
-                        new GroupsPageRequest(prefix, after, List.copyOf(states), List.copyOf(types)),
-                        GroupsPageResponse.class);
-                return new MergedPages.Page<>(page.groups(), page.next());
-            });
-        }
-        MergedPages.forEach(brokers, Comparator.comparing(Group::id), each);
+        pages.merge(
+                (broker, after) ->
+                        broker.groups(new GroupsPageRequest(prefix, after, List.copyOf(states), List.copyOf(types))),
+                Comparator.comparing(Group::id),
+                each);
     }
 
     /** Sends requests to a group's coordinator, and follows the coordinator if it moves. */
-    private final class CoordinatorClient {
-        private final String id;
-        private int coordinator;
+    private final class CoordinatorSender implements RequestSender {
+        private final String group;
+        private volatile CompletableFuture<BrokerNode> coordinator;
 
-        CoordinatorClient(String id) {
-            this.id = id;
-            this.coordinator = pages.coordinatorOf(id);
+        CoordinatorSender(String group) {
+            this.group = group;
+            this.coordinator = pages.coordinatorOf(group);
         }
 
-        <T extends PageResponse> T request(short api, ApiMessage request, Class<T> type) {
-            long endNs = System.nanoTime() + TIMEOUT.toNanos();
-            while (true) {
-                T page = pages.page(coordinator, api, request, type);
-                if (page.error() != Errors.NOT_COORDINATOR || System.nanoTime() - endNs >= 0) {
-                    page.error().maybeThrow();
-                    return page;
-                }
-                coordinator = pages.coordinatorOf(id);
-            }
+        @Override
+        public CompletableFuture<ApiMessage> exchange(ApiMessage request, int version) {
+            return attempt(request, version, System.nanoTime() + TIMEOUT.toNanos());
         }
 
-        GroupMembersResponse members(int from) {
-            return request(PageApis.GROUP_MEMBERS, new GroupMembersRequest(id, from), GroupMembersResponse.class);
-        }
-
-        GroupPartitionsResponse partitions(PartitionCursor from, boolean sumsOnly) {
-            return request(
-                    PageApis.GROUP_PARTITIONS,
-                    new GroupPartitionsRequest(id, from, sumsOnly),
-                    GroupPartitionsResponse.class);
-        }
-
-        /** Returns the total lag of the group, fetching only the sums of the pages after the first. */
-        long lag(GroupPartitionsResponse first) {
-            long lag = first.lag();
-            for (PartitionCursor next = first.next(); !next.isStart(); ) {
-                GroupPartitionsResponse page = partitions(next, true);
-                lag += page.lag();
-                next = page.next();
-            }
-            return lag;
+        private CompletableFuture<ApiMessage> attempt(ApiMessage request, int version, long endNs) {
+            return coordinator
+                    .thenCompose(node -> pages.broker(node.id()).request(request, version, PageResponse.class))
+                    .thenCompose(page -> {
+                        if (page.error() != Errors.NOT_COORDINATOR || System.nanoTime() - endNs >= 0) {
+                            return CompletableFuture.completedFuture(page);
+                        }
+                        coordinator = pages.coordinatorOf(group);
+                        return attempt(request, version, endNs);
+                    });
         }
     }
 
     @Override
     public void describe(String id, Visitor visitor) {
-        CoordinatorClient group = new CoordinatorClient(id);
-        GroupMembersResponse members = group.members(0);
-        GroupPartitionsResponse partitions = group.partitions(PartitionCursor.START, false);
+        CoordinatorSender sender = new CoordinatorSender(id);
+        GroupOperations group = new GroupOperations(sender, id);
+        GroupMembersResponse members = await(group.members(0));
+        GroupPartitionsResponse first = await(group.partitions(PartitionCursor.START));
+        LagSum sum = new LagSum(group, false, () -> false);
+        long lag = first.lag()
+                + (first.next().isStart() ? 0 : await(sum.total(first.next())).records());
+        int coordinator = await(sender.coordinator).id();
         GroupMembersResponse.Summary summary = members.group();
         visitor.onGroup(new Summary(
-                id,
-                summary.type(),
-                summary.state(),
-                summary.assignor(),
-                group.coordinator,
-                summary.members(),
-                group.lag(partitions)));
-        for (int visited = 0; !members.members().isEmpty(); members = group.members(visited)) {
+                id, summary.type(), summary.state(), summary.assignor(), coordinator, summary.members(), lag));
+        for (int visited = 0; !members.members().isEmpty(); members = await(group.members(visited))) {
             for (int i = 0; i < members.members().size(); i++) {
                 visitor.onMember(members.members().get(i), members.partitionCount(i));
             }
@@ -129,57 +103,37 @@ final class PagedGroupCatalog implements GroupCatalog {
                 break;
             }
         }
-        visitPartitions(partitions, visitor);
-        while (!partitions.next().isStart()) {
-            partitions = group.partitions(partitions.next(), false);
-            visitPartitions(partitions, visitor);
-        }
+        forEachPage(group, first, page -> page.forEach(visitor::onPartition));
         visitor.onEnd();
     }
 
     @Override
     public Membership membership(String id) {
-        GroupMembersResponse.Summary group =
-                new CoordinatorClient(id).members(0).group();
+        GroupMembersResponse.Summary group = await(new GroupOperations(new CoordinatorSender(id), id).members(0))
+                .group();
         return new Membership(group.type(), group.members());
-    }
-
-    private static void visitPartitions(GroupPartitionsResponse page, Visitor visitor) {
-        for (GroupPartitionsResponse.Topic topic : page.topics()) {
-            for (GroupPartitionsResponse.Partition one : topic.partitions()) {
-                visitor.onPartition(new Partition(
-                        new TopicPartition(topic.name(), one.number()),
-                        known(one.committed()),
-                        known(one.end()),
-                        one.committed() == NONE || one.end() == NONE ? Optional.empty() : Optional.of(one.lag()),
-                        one.member() == NONE
-                                ? Optional.empty()
-                                : Optional.of(page.members().get(one.member()))));
-            }
-        }
-    }
-
-    private static Optional<Long> known(long offset) {
-        return offset == NONE ? Optional.empty() : Optional.of(offset);
     }
 
     @Override
     public void committed(String id, Consumer<Map<TopicPartition, Long>> some) {
-        CoordinatorClient group = new CoordinatorClient(id);
-        PartitionCursor next = PartitionCursor.START;
-        do {
-            GroupPartitionsResponse page = group.partitions(next, false);
+        GroupOperations group = new GroupOperations(new CoordinatorSender(id), id);
+        forEachPage(group, await(group.partitions(PartitionCursor.START)), page -> {
             Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-            for (GroupPartitionsResponse.Topic topic : page.topics()) {
-                topic.partitions().stream()
-                        .filter(one -> one.committed() != NONE)
-                        .forEach(one -> offsets.put(new TopicPartition(topic.name(), one.number()), one.committed()));
-            }
+            page.forEach(one -> one.committed().ifPresent(offset -> offsets.put(one.name(), offset)));
             if (!offsets.isEmpty()) {
                 some.accept(offsets);
             }
-            next = page.next();
-        } while (!next.isStart());
+        });
+    }
+
+    private static void forEachPage(
+            GroupOperations group, GroupPartitionsResponse first, Consumer<List<GroupPartition>> each) {
+        GroupPartitionsResponse page = first;
+        each.accept(GroupPartition.of(page));
+        while (!page.next().isStart()) {
+            page = await(group.partitions(page.next()));
+            each.accept(GroupPartition.of(page));
+        }
     }
 
     @Override

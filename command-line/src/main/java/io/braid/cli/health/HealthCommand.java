@@ -78,10 +78,6 @@ public final class HealthCommand extends OperatorCommand {
     }
 
     private static Map<String, Object> fields(HealthIssue issue) {
-        return Fields.of("alert", issue.alert().isEmpty() ? null : issue.alert())
-                .with("severity", severity(issue))
-                .with("subject", issue.subject())
-                .with("message", issue.message())
-                .with("action", issue.action());
+        return Fields.of("alert", null).withAll(HealthIssues.fields(issue));
     }
 }

@@ -2,8 +2,7 @@ package io.braid.cli.offsets;
 
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
-import io.braid.cli.console.Failure;
-import io.braid.client.ClientConfig;
+import io.braid.cli.connection.PageClient;
 import io.braid.client.ClusterClient;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -52,11 +50,10 @@ public final class OffsetLookup implements AutoCloseable {
             return new OffsetLookup(admin, null, null);
         }
         String bootstrap = options.reachable();
-        ClientConfig.Builder config = ClientConfig.builder(bootstrap).requestTimeout(TIMEOUT);
-        options.setUp(config);
+
         return new OffsetLookup(
                 null,
-                ClusterClient.open(config.build()),
+                ClusterClient.open(options.config(TIMEOUT).build()),
                 Consumer.builder(bootstrap, Deserializer.bytes(), Deserializer.bytes())
                         .client(options::setUp)
                         .offsetReset(OffsetReset.none())
@@ -108,11 +105,7 @@ public final class OffsetLookup implements AutoCloseable {
                 requested.computeIfAbsent(partition.topic(), cluster::countPartitions);
             }
         }
-        try {
-            requested.forEach((topic, count) -> partitionCounts.put(topic, count.join()));
-        } catch (CompletionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
-        }
+        requested.forEach((topic, count) -> partitionCounts.put(topic, PageClient.await(count)));
         List<TopicPartition> existing = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             if (partition.partition() < partitionCounts.get(partition.topic()).orElse(0)) {

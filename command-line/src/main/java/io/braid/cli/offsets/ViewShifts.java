@@ -1,26 +1,22 @@
 package io.braid.cli.offsets;
 
-import io.braid.cli.console.Failure;
+import io.braid.broker.operations.PartitionOperations;
+import io.braid.cli.connection.LinkSender;
+import io.braid.cli.connection.PageClient;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.ViewQuery;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -74,48 +70,34 @@ public final class ViewShifts {
     private void queryLeaders() {
         Map<String, CompletableFuture<TopicRoute>> routes = new HashMap<>();
         pending.keySet().forEach(partition -> routes.computeIfAbsent(partition.topic(), cluster::use));
-        Map<Integer, Map<String, ListOffsetsTopic>> byLeader = new LinkedHashMap<>();
+        Map<Integer, Map<TopicPartition, ViewQuery>> byLeader = new LinkedHashMap<>();
         pending.forEach((partition, query) -> {
-            TopicRoute route = await(routes.get(partition.topic()));
+            TopicRoute route = PageClient.await(routes.get(partition.topic()));
             int leader = partition.partition() < route.partitionCount()
                     ? cluster.routing().leader(route, partition.partition())
                     : -1;
             if (leader < 0) {
                 throw Errors.LEADER_NOT_AVAILABLE.exception("partition " + partition + " has no leader");
             }
-            ListOffsetsPartition data = new ListOffsetsPartition()
-                    .setPartitionIndex(partition.partition())
-                    .setTimestamp(OffsetLookup.LATEST);
-            query.addTo(data);
-            byLeader.computeIfAbsent(leader, id -> new HashMap<>())
-                    .computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                    .partitions()
-                    .add(data);
+            byLeader.computeIfAbsent(leader, id -> new HashMap<>()).put(partition, query);
         });
-        byLeader.forEach((leader, topics) -> {
-            ListOffsetsRequestData request = new ListOffsetsRequestData()
-                    .setReplicaId(-1)
-                    .setIsolationLevel(isolation.id())
-                    .setTopics(List.copyOf(topics.values()));
-            ListOffsetsResponseData response = await(cluster.askBroker(leader, "offsets", link -> send(link, request)));
-            response.topics().forEach(topic -> topic.partitions()
-                    .forEach(data -> onResponse(new TopicPartition(topic.name(), data.partitionIndex()), data)));
-            if (response.topics().isEmpty()) { // the broker is too old to have views
-                pending.keySet().removeIf(partition -> topics.containsKey(partition.topic()));
+        byLeader.forEach((leader, queries) -> {
+            var responses = PageClient.await(cluster.askBroker(leader, "offsets", link -> send(link, queries)));
+            responses.forEach(this::onResponse);
+            if (responses.isEmpty()) { // the broker is too old to have views
+                queries.keySet().forEach(pending::remove);
             }
         });
     }
 
-    private CompletableFuture<ListOffsetsResponseData> send(BrokerLink link, ListOffsetsRequestData request) {
-        short version = link.versions().version(ApiKeys.LIST_OFFSETS, VERSION);
-        return version < VERSION
-                ? CompletableFuture.completedFuture(new ListOffsetsResponseData())
-                : link.send(
-                                ApiKeys.LIST_OFFSETS.id,
-                                version,
-                                request,
-                                cluster.config().requestTimeout())
-                        .thenApply(ListOffsetsResponseData.class::cast);
+    private CompletableFuture<Map<TopicPartition, ListOffsetsPartitionResponse>> send(
+            BrokerLink link, Map<TopicPartition, ViewQuery> queries) {
+        if (link.versions().version(ApiKeys.LIST_OFFSETS, VERSION) < VERSION) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return new PartitionOperations(new LinkSender(link, cluster.config().requestTimeout()))
+                .offsets(queries.keySet(), isolation, (partition, data) -> queries.get(partition)
+                        .addTo(data.setTimestamp(OffsetLookup.LATEST)));
     }
 
     private void onResponse(TopicPartition partition, ListOffsetsPartitionResponse response) {
@@ -128,14 +110,6 @@ public final class ViewShifts {
             if (left != 0 && response.offset() != query.offset()) {
                 pending.put(partition, ViewQuery.shift(response.offset(), left));
             }
-        }
-    }
-
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.join();
-        } catch (CompletionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
         }
     }
 

@@ -141,8 +141,7 @@ public final class OperatorClient implements AutoCloseable {
      * @param topic a topic for which the response also lists its pools and the topics in them, or "" for none
      */
     public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
-        return checked(
-                request(OperatorApis.DESCRIBE_SHARDS, new DescribeShardsRequest(topic), DescribeShardsResponse.class));
+        return send(new DescribeShardsRequest(topic), DescribeShardsResponse.class);
     }
 
     /** Returns the status of each replica by broker id and shard id. Omits fenced and unresponsive brokers. */
@@ -231,7 +230,7 @@ public final class OperatorClient implements AutoCloseable {
             DescribeShardsResponse cluster, BrokerImage broker, ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         if (isGateway(cluster)) {
-            return checked(request(request.apiKey(), request, type));
+            return checked(request(request, type));
         }
         ReconnectingLink link = byBroker.computeIfAbsent(
                 broker.endpoint(cluster.listener()).orElseThrow(),
@@ -242,14 +241,12 @@ public final class OperatorClient implements AutoCloseable {
 
     /** Returns the reasons why a broker cannot be stopped safely now. */
     public List<RestartCheck.Reason> restartCheck(int brokerId) throws IOException, InterruptedException {
-        return checked(request(
-                        OperatorApis.RESTART_CHECK, new RestartCheckRequest(brokerId), RestartCheckResponse.class))
+        return send(new RestartCheckRequest(brokerId), RestartCheckResponse.class)
                 .reasons();
     }
 
     public BalancerStatus balancer() throws IOException, InterruptedException {
-        DescribeBalancerResponse response =
-                request(OperatorApis.DESCRIBE_BALANCER, new DescribeBalancerRequest(), DescribeBalancerResponse.class);
+        DescribeBalancerResponse response = request(new DescribeBalancerRequest(), DescribeBalancerResponse.class);
         if (response.error() != Errors.NONE) {
             throw rejection(response.error(), response.message());
         }
@@ -271,7 +268,7 @@ public final class OperatorClient implements AutoCloseable {
     /** Sends a request to any broker, and throws its error. */
     public <T extends OperatorResponse> T send(ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
-        return checked(request(request.apiKey(), request, type));
+        return checked(request(request, type));
     }
 
     /** Like {@link #send}, for a long operation that is not repeated on another broker. */
@@ -287,8 +284,7 @@ public final class OperatorClient implements AutoCloseable {
      */
     public CommandResult submit(Command command) throws IOException, InterruptedException {
         byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
-        CommandResult result = request(
-                        OperatorApis.SUBMIT_COMMAND, new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
+        CommandResult result = request(new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
                 .result();
         if (!result.ok()) {
             throw rejection(result.error(), result.message());
@@ -313,11 +309,11 @@ public final class OperatorClient implements AutoCloseable {
      * Sends a request to the current broker, and fails over to the others if it does not respond. Commands are
      * idempotent, so a retry is safe.
      */
-    private <T extends ApiMessage> T request(short api, ApiMessage request, Class<T> type)
+    private <T extends ApiMessage> T request(ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
-                return request(current, api, request, type);
+                return request(current, request, type);
             } catch (IOException e) {
                 if (tries == brokers.size()) {
                     throw e;
@@ -328,9 +324,9 @@ public final class OperatorClient implements AutoCloseable {
         }
     }
 
-    private <T extends ApiMessage> T request(ProtocolClient client, short api, ApiMessage request, Class<T> type)
+    private <T extends ApiMessage> T request(ProtocolClient client, ApiMessage request, Class<T> type)
             throws IOException, InterruptedException {
-        return type.cast(await(client.send(api, VERSION, request, timeout), timeout));
+        return type.cast(await(client.send(request.apiKey(), VERSION, request, timeout), timeout));
     }
 
     private static <T> T await(CompletableFuture<T> response, Duration timeout)

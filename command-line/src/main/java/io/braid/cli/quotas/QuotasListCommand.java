@@ -1,16 +1,14 @@
 package io.braid.cli.quotas;
 
+import io.braid.broker.operations.Listings;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
-import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -36,8 +34,8 @@ final class QuotasListCommand extends ClientCommand {
     private void print(PageClient pages) {
         String next = "";
         do {
-            ListPageResponse page = pages.page(PageApis.QUOTAS, next, new DescribeClientQuotasRequestData());
-            for (EntryData entry : ((DescribeClientQuotasResponseData) page.response()).entries()) {
+            var page = PageClient.await(new Listings(pages.anyBroker("a page")).quotas(next));
+            for (EntryData entry : page.entries()) {
                 Map<String, String> names = new HashMap<>();
                 entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
                 Map<String, Double> quotas = new TreeMap<>();

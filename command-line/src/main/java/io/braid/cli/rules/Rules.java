@@ -3,10 +3,8 @@ package io.braid.cli.rules;
 import io.braid.broker.config.RuleName;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;
+import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.Failure;
-import io.braid.client.ClientConfig;
-import io.braid.client.ClusterClient;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
@@ -15,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -25,7 +22,6 @@ import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads and alters prefix rules through Kafka's config APIs. Confined to one thread; methods block. */
@@ -106,26 +102,17 @@ final class Rules {
 
     /** Lists the rules with Braid's own client. Kafka's admin client can only list them along with all topics. */
     private List<ConfigResource> listRuleResources() {
-        ClientConfig.Builder config = ClientConfig.builder(options.reachable()).requestTimeout(TIMEOUT);
-        options.setUp(config);
+
         ListConfigResourcesRequestData request =
                 new ListConfigResourcesRequestData().setResourceTypes(List.of(ClusterImage.PREFIX_RULE_RESOURCE));
-        try (ClusterClient cluster = ClusterClient.open(config.build())) {
-            ListConfigResourcesResponseData response = cluster.ask("the list of rules", link -> link.send(
-                                    ApiKeys.LIST_CONFIG_RESOURCES.id,
-                                    link.versions()
-                                            .version(ApiKeys.LIST_CONFIG_RESOURCES, LIST_CONFIG_RESOURCES_VERSIONS),
-                                    request,
-                                    TIMEOUT)
-                            .thenApply(ListConfigResourcesResponseData.class::cast))
-                    .join();
+        try (PageClient pages = new PageClient(options, TIMEOUT)) {
+            ListConfigResourcesResponseData response = PageClient.await(pages.anyBroker("the list of rules")
+                    .request(request, LIST_CONFIG_RESOURCES_VERSIONS, ListConfigResourcesResponseData.class));
             Errors.forCode(response.errorCode()).maybeThrow();
             return response.configResources().stream()
                     .map(resource -> new ConfigResource(
                             ConfigResource.Type.forId(resource.resourceType()), resource.resourceName()))
                     .toList();
-        } catch (CompletionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
         }
     }
 

@@ -8,7 +8,6 @@ import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,19 +38,11 @@ public final class BalancerCommand extends OperatorCommand {
         BalancerStatus status = client.balancer();
         List<BalancerStatus.Entry> decisions =
                 status.decisions().stream().limit(limit).toList();
-        Map<String, Object> line = Fields.of("mode", status.mode()).with("state", status.state());
         if (json()) {
-            line.put("notes", status.notes());
-            line.put(
-                    "brokers",
-                    status.brokers().stream().map(BalancerStatus.Broker::fields).toList());
-            line.put(
-                    "decisions",
-                    decisions.stream().map(BalancerStatus.Entry::fields).toList());
-            print(line);
+            print(status.withDecisions(decisions).fields());
             return;
         }
-        print(line);
+        print(Fields.of("mode", status.mode()).with("state", status.state()));
         status.notes().forEach(note -> text("  " + note));
         status.brokers().forEach(broker -> print(broker.fields()));
         for (BalancerStatus.Entry entry : decisions) {

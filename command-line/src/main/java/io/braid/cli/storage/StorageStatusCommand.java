@@ -12,8 +12,6 @@ import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -60,12 +58,12 @@ final class StorageStatusCommand extends OperatorCommand {
             return;
         }
         if (json()) {
-            printJson(status);
+            print(status.fields());
         } else {
             printText(status);
         }
         if (shards) {
-            status.shards().forEach(this::printShard);
+            status.shards().forEach(shard -> print(shard.fields()));
         }
         if (unreadable) {
             checks.unreadable()
@@ -81,35 +79,12 @@ final class StorageStatusCommand extends OperatorCommand {
         failUnless(status.problems().isEmpty() && !checks.running());
     }
 
-    private void printShard(ShardStorage shard) {
-        Map<String, Object> line = Fields.of("shard", shard.shard()).with("leader", shard.broker());
-        line.putAll(ShardStorage.totals(List.of(shard)));
-        print(line);
-    }
-
     private void printText(StorageStatus status) {
         print(Fields.of("store", status.url()).with("lastBackup", time(status.lastBackupMs())));
         print(ShardStorage.totals(status.shards()));
         print(Fields.of("erasure", status.erasureState()).with("erasedBy", time(status.erasedByMs())));
         status.erasure().forEach(step -> text("  by " + time(step.byMs()) + ": " + step.waitingFor()));
         status.problems().forEach(problem -> text("  problem: " + problem));
-    }
-
-    private void printJson(StorageStatus status) {
-        Map<String, Object> line = Fields.of("enabled", true).with("store", status.url());
-        line.putAll(ShardStorage.totals(status.shards()));
-        line.put("lastBackup", status.lastBackupMs() < 0 ? null : status.lastBackupMs());
-        line.put("erasure", status.erasureState());
-        line.put("erasedBy", status.erasedByMs() < 0 ? null : status.erasedByMs());
-        line.put(
-                "erasureSteps",
-                status.erasure().stream()
-                        .map(step -> Fields.of("location", step.location())
-                                .with("by", step.byMs())
-                                .with("waitingFor", step.waitingFor()))
-                        .toList());
-        line.put("problems", status.problems());
-        print(line);
     }
 
     private static String time(long timeMs) {

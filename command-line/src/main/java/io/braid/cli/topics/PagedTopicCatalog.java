@@ -1,6 +1,8 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.config.RuleName;
+import io.braid.broker.operations.ConfigQuery;
+import io.braid.broker.operations.TopicSums;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Progress;
@@ -25,15 +27,11 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A catalog based on paged requests. Holds only one page in memory. */
@@ -47,7 +45,6 @@ final class PagedTopicCatalog implements TopicCatalog {
     /** Sorts before every legal character, so a topic name plus this suffix is a lower bound for the next name. */
     private static final String SUCCESSOR_SUFFIX = "!";
 
-    private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
     /** The wire id of {@link org.apache.kafka.clients.admin.ConfigEntry.ConfigSource#DYNAMIC_TOPIC_CONFIG}. */
     private static final byte DYNAMIC_TOPIC_CONFIG = 1;
     /** The config source of cluster-wide defaults and of values set by rules. */
@@ -238,31 +235,22 @@ final class PagedTopicCatalog implements TopicCatalog {
      *     empty, all keys are described and synonyms are omitted
      */
     private List<DescribeConfigsResult> describeConfigs(Collection<String> topics, Map<String, List<String>> keys) {
-        DescribeConfigsRequestData request = new DescribeConfigsRequestData().setIncludeSynonyms(!keys.isEmpty());
-        topics.forEach(name -> request.resources()
-                .add(new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(name)
-                        .setConfigurationKeys(keys.get(name))));
-        DescribeConfigsResponseData response = pages.request("the topic configs", link -> link.send(
-                        ApiKeys.DESCRIBE_CONFIGS.id,
-                        link.versions().version(ApiKeys.DESCRIBE_CONFIGS, DESCRIBE_CONFIGS_VERSIONS),
-                        request,
-                        TIMEOUT)
-                .thenApply(DescribeConfigsResponseData.class::cast));
-        for (DescribeConfigsResult result : response.results()) {
+        ConfigQuery query = new ConfigQuery(!keys.isEmpty(), false);
+        topics.forEach(name -> query.add(ConfigResource.Type.TOPIC, name, keys.getOrDefault(name, List.of())));
+        List<DescribeConfigsResult> results = PageClient.await(query.send(pages.anyBroker("the topic configs")));
+        for (DescribeConfigsResult result : results) {
             Errors error = Errors.forCode(result.errorCode());
             if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // the topic was just deleted
                 error.maybeThrow();
             }
         }
-        return response.results();
+        return results;
     }
 
     @Override
     public long count(String prefix, Progress progress) {
         long[] count = {0};
-        new TopicUsage(pages, prefix, "", false).forEach(sum -> count[0] += sum.topics(), progress);
+        TopicUsage.forEach(pages, new TopicSums(prefix, "", false), sum -> count[0] += sum.topics(), progress);
         return count[0];
     }
 
@@ -273,10 +261,9 @@ final class PagedTopicCatalog implements TopicCatalog {
         String after = "";
         boolean done = false;
         while (!done) {
-            DeletePrefixResponse page = pages.page(
-                    PageApis.DELETE_TOPICS,
-                    new DeletePrefixRequest(prefix, after, DELETION_MS),
-                    DeletePrefixResponse.class);
+            DeletePrefixRequest request = new DeletePrefixRequest(prefix, after, DELETION_MS);
+            DeletePrefixResponse page = PageClient.await(
+                    pages.anyBroker("a page").request(request, PageApis.VERSION, DeletePrefixResponse.class));
             if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
                 backOff();
                 continue;

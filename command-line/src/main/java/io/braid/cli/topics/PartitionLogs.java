@@ -1,7 +1,9 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.operations.PartitionOperations;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.DetailRequests;
+import io.braid.cli.connection.LinkSender;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.cli.offsets.OffsetLookup;
@@ -15,26 +17,15 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Requests the offsets and sizes of partitions from their leaders. Confined to one thread; methods block. */
 final class PartitionLogs implements AutoCloseable {
-
-    private static final int LIST_OFFSETS_VERSIONS = 7;
-    private static final int LOG_DIRS_VERSIONS = 4;
 
     /** How long to retry after the first partition error, which is usually a leader that has not taken over yet. */
     private static final Duration RETRY_TIME = Duration.ofSeconds(3);
@@ -110,29 +101,21 @@ final class PartitionLogs implements AutoCloseable {
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> offsets(int leader, List<TopicPartition> partitions, long at) {
-        ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1);
-        byTopic(partitions).forEach((topic, numbers) -> request.topics()
-                .add(new ListOffsetsTopic()
-                        .setName(topic)
-                        .setPartitions(numbers.stream()
-                                .map(number -> new ListOffsetsPartition()
-                                        .setPartitionIndex(number)
-                                        .setTimestamp(at))
-                                .toList())));
-        return requests.send(leader, "offsets", link -> send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request)
-                .thenApply(response -> offsets((ListOffsetsResponseData) response)));
+        return requests.send(leader, "offsets", link -> operations(link)
+                .offsets(partitions, IsolationLevel.READ_UNCOMMITTED, (partition, query) -> query.setTimestamp(at))
+                .thenApply(this::offsets));
     }
 
-    private Map<TopicPartition, Long> offsets(ListOffsetsResponseData response) {
+    private Map<TopicPartition, Long> offsets(Map<TopicPartition, ListOffsetsPartitionResponse> responses) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        response.topics().forEach(topic -> topic.partitions().forEach(partition -> {
+        responses.forEach((name, partition) -> {
             Errors error = Errors.forCode(partition.errorCode());
             if (error == Errors.NONE) {
-                offsets.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition.offset());
+                offsets.put(name, partition.offset());
             } else if (error.exception() instanceof RetriableException retriable && mayRetry()) {
                 throw retriable;
             }
-        }));
+        });
         return offsets;
     }
 
@@ -144,33 +127,11 @@ final class PartitionLogs implements AutoCloseable {
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> sizes(int leader, List<TopicPartition> partitions) {
-        DescribableLogDirTopicCollection topics = new DescribableLogDirTopicCollection();
-        byTopic(partitions)
-                .forEach((topic, numbers) ->
-                        topics.add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
-        DescribeLogDirsRequestData request = new DescribeLogDirsRequestData().setTopics(topics);
-        return requests.send(leader, "sizes", link -> send(link, ApiKeys.DESCRIBE_LOG_DIRS, LOG_DIRS_VERSIONS, request)
-                .thenApply(response -> sizes((DescribeLogDirsResponseData) response)));
+        return requests.send(leader, "sizes", link -> operations(link).sizes(byTopic(partitions)));
     }
 
-    private static Map<TopicPartition, Long> sizes(DescribeLogDirsResponseData response) {
-        Errors error = Errors.forCode(response.errorCode());
-        if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
-            throw error.exception("they require the describe operation on the cluster");
-        }
-        error.maybeThrow();
-        // A gateway reports every replica.
-        Map<TopicPartition, Long> sizes = new HashMap<>();
-        response.results().forEach(directory -> directory.topics().forEach(topic -> topic.partitions()
-                .forEach(partition -> sizes.merge(
-                        new TopicPartition(topic.name(), partition.partitionIndex()),
-                        partition.partitionSize(),
-                        Math::max))));
-        return sizes;
-    }
-
-    private static CompletableFuture<ApiMessage> send(BrokerLink link, ApiKeys api, int versions, ApiMessage request) {
-        return link.send(api.id, link.versions().version(api, versions), request, DetailRequests.TIMEOUT);
+    private static PartitionOperations operations(BrokerLink link) {
+        return new PartitionOperations(new LinkSender(link, DetailRequests.TIMEOUT));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.operations.PartitionOperations;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.LinkSender;
 import io.braid.cli.connection.PageClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -33,7 +30,6 @@ final class RecordDeletion implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int BROKER_TIMEOUT_MS = 10_000;
     private static final long RETRY_MS = 100;
-    private static final int VERSIONS = 2;
 
     private final Admin admin;
     private final PageClient pages; // null if the admin client is used
@@ -67,34 +63,21 @@ final class RecordDeletion implements AutoCloseable {
     private Map<Integer, Errors> attempt(String topic, Map<Integer, Long> offsets) {
         Map<Integer, Errors> outcomes = new HashMap<>();
         IntUnaryOperator leaders = pages.leaders(topic);
-        Map<Integer, DeleteRecordsTopic> byLeader = new HashMap<>();
+        Map<Integer, Map<Integer, Long>> byLeader = new HashMap<>();
         offsets.forEach((partition, offset) -> {
             outcomes.put(partition, Errors.LEADER_NOT_AVAILABLE);
-            byLeader.computeIfAbsent(leaders.applyAsInt(partition), id -> new DeleteRecordsTopic().setName(topic))
-                    .partitions()
-                    .add(new DeleteRecordsPartition()
-                            .setPartitionIndex(partition)
-                            .setOffset(offset));
+            byLeader.computeIfAbsent(leaders.applyAsInt(partition), id -> new TreeMap<>())
+                    .put(partition, offset);
         });
         byLeader.keySet().removeIf(leader -> leader < 0);
-        List<CompletableFuture<ApiMessage>> responses = new ArrayList<>();
-        byLeader.forEach((leader, part) -> responses.add(pages.send(
-                leader,
-                "the deletion",
-                link -> link.send(
-                        ApiKeys.DELETE_RECORDS.id,
-                        link.versions().version(ApiKeys.DELETE_RECORDS, VERSIONS),
-                        new DeleteRecordsRequestData()
-                                .setTimeoutMs(BROKER_TIMEOUT_MS)
-                                .setTopics(List.of(part)),
-                        TIMEOUT))));
-        for (CompletableFuture<ApiMessage> response : responses) {
+        List<CompletableFuture<List<DeleteRecordsPartitionResult>>> responses = new ArrayList<>();
+        byLeader.forEach((leader, part) -> responses.add(
+                pages.send(leader, "the deletion", link -> new PartitionOperations(new LinkSender(link, TIMEOUT))
+                        .deleteRecords(topic, part, BROKER_TIMEOUT_MS))));
+        for (var response : responses) {
             try {
-                ((DeleteRecordsResponseData) PageClient.await(response))
-                        .topics()
-                        .forEach(one -> one.partitions()
-                                .forEach(result ->
-                                        outcomes.put(result.partitionIndex(), Errors.forCode(result.errorCode()))));
+                PageClient.await(response)
+                        .forEach(result -> outcomes.put(result.partitionIndex(), Errors.forCode(result.errorCode())));
             } catch (RetriableException e) {
                 // The next attempt goes to the new leader. Deleting up to the same offset again is harmless.
             }

@@ -1,5 +1,6 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.operations.TopicSums;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
@@ -76,7 +77,7 @@ final class TopicsUsageCommand extends ClientCommand {
 
     private void sample(PageClient pages, Consumer<TopicSum> each) {
         try (Progress progress = Progress.ofOutput(console, "topics")) {
-            new TopicUsage(pages, prefix, byLevel ? separator : "", true).forEach(each, progress);
+            TopicUsage.forEach(pages, new TopicSums(prefix, byLevel ? separator : "", true), each, progress);
         }
     }
 

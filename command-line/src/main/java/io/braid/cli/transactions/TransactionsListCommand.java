@@ -1,26 +1,21 @@
 package io.braid.cli.transactions;
 
 import io.braid.cli.connection.ClientCommand;
-import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
 import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -62,25 +57,12 @@ final class TransactionsListCommand extends ClientCommand {
     }
 
     private void print(PageClient pages, Set<TransactionState> wanted) {
-        ListTransactionsRequestData request = new ListTransactionsRequestData()
-                .setStateFilters(wanted.stream().map(TransactionState::toString).toList())
-                .setDurationFilter(openForS < 0 ? -1 : openForS * 1000L);
-        List<Function<String, MergedPages.Page<TransactionListing>>> brokers = new ArrayList<>();
-        for (int broker : pages.brokers()) {
-            brokers.add(after -> {
-                ListPageResponse page = pages.page(broker, PageApis.TRANSACTIONS, after, request);
-                return new MergedPages.Page<>(
-                        ((ListTransactionsResponseData) page.response())
-                                .transactionStates().stream()
-                                        .map(one -> new TransactionListing(
-                                                one.transactionalId(),
-                                                one.producerId(),
-                                                TransactionState.parse(one.transactionState())))
-                                        .toList(),
-                        page.next());
-            });
-        }
-        MergedPages.forEach(brokers, Comparator.comparing(TransactionListing::transactionalId), this::print);
+        List<String> names = wanted.stream().map(TransactionState::toString).toList();
+        pages.merge(
+                (broker, after) -> broker.transactions(names, openForS < 0 ? -1 : openForS * 1000L, after),
+                Comparator.comparing(ListTransactionsResponseData.TransactionState::transactionalId),
+                one -> print(new TransactionListing(
+                        one.transactionalId(), one.producerId(), TransactionState.parse(one.transactionState()))));
     }
 
     private Set<TransactionState> states() {

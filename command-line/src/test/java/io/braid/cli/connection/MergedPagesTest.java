@@ -2,6 +2,7 @@ package io.braid.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.handler.PageCollector.Page;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,13 +12,13 @@ import org.junit.jupiter.api.Test;
 class MergedPagesTest {
 
     /** Returns two entries per page. A page may be empty even though more follow. */
-    private static Function<String, MergedPages.Page<String>> place(String... entries) {
+    private static Function<String, Page<String>> place(String... entries) {
         return after -> {
             int from = after.isEmpty() ? 0 : Integer.parseInt(after);
             int to = Math.min(entries.length, from + 2);
             List<String> page = new ArrayList<>(List.of(entries).subList(from, to));
             page.removeIf(String::isEmpty);
-            return new MergedPages.Page<>(page, to < entries.length ? Integer.toString(to) : "");
+            return new Page<>(page, to < entries.length ? Integer.toString(to) : "");
         };
     }
 

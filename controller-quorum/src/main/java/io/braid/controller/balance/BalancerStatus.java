@@ -1,5 +1,6 @@
 package io.braid.controller.balance;
 
+import io.braid.protocol.json.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -64,6 +65,15 @@ public record BalancerStatus(
             fields.put("outcome", outcome);
             return fields;
         }
+    }
+
+    /** Returns the fields that the command line and the HTTP API show. */
+    public Fields fields() {
+        return Fields.of("mode", mode)
+                .with("state", state)
+                .with("notes", notes)
+                .with("brokers", brokers.stream().map(Broker::fields))
+                .with("decisions", decisions.stream().map(Entry::fields));
     }
 
     public BalancerStatus withDecisions(List<Entry> entries) {

@@ -9,10 +9,12 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Serializes maps, iterables, numbers, booleans and null as compact JSON, and any other object as a string. Uses only
+ * Serializes maps, iterables, streams, numbers, booleans and null as compact JSON, and any other object as a string. Uses only
  * Jackson's streaming API, which loads much faster than data binding. Thread-safe.
  */
 public final class Json {
@@ -41,7 +43,8 @@ public final class Json {
         out.append(of(value));
     }
 
-    private static void write(Object value, JsonGenerator generator) throws IOException {
+    /** Writes a value with the escapes of another generator. The elements of a stream are computed one at a time. */
+    public static void write(Object value, JsonGenerator generator) throws IOException {
         if (value == null || value instanceof Number || value instanceof Boolean) {
             generator.writeRawValue(String.valueOf(value));
         } else if (value instanceof Raw raw) {
@@ -57,6 +60,12 @@ public final class Json {
             generator.writeStartArray();
             for (Object element : elements) {
                 write(element, generator);
+            }
+            generator.writeEndArray();
+        } else if (value instanceof Stream<?> elements) {
+            generator.writeStartArray();
+            for (Iterator<?> each = elements.iterator(); each.hasNext(); ) {
+                write(each.next(), generator);
             }
             generator.writeEndArray();
         } else {

@@ -2,6 +2,8 @@ package io.braid.broker.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.Json;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -77,20 +79,21 @@ public final class Response {
                 .with("cache-control", "no-store");
     }
 
+    public static Response json(HttpResponseStatus status, Map<String, ?> fields) {
+        return json(status, out -> Json.write(fields, out));
+    }
+
+    public static Response json(Map<String, ?> fields) {
+        return json(HttpResponseStatus.OK, fields);
+    }
+
     public static Response json(JsonBody body) {
         return json(HttpResponseStatus.OK, body);
     }
 
     /** Builds a response in the error format of the REST API. */
     static Response error(HttpResponseStatus status, String code, String message) {
-        return json(status, out -> {
-            out.writeStartObject();
-            out.writeObjectFieldStart("error");
-            out.writeStringField("code", code);
-            out.writeStringField("message", message);
-            out.writeEndObject();
-            out.writeEndObject();
-        });
+        return json(status, Fields.of("error", Fields.of("code", code).with("message", message)));
     }
 
     /** Writes a JSON value on one line. */

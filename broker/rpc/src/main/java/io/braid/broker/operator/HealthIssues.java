@@ -4,6 +4,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -164,5 +165,15 @@ public final class HealthIssues {
                         .map(id -> Integer.toString(id))
                         .toList());
         return ids.size() > MAX_LISTED_IDS ? first + ", ..." : first;
+    }
+
+    /** Returns the fields that the command line and the HTTP API show. Omits the alert if the issue has none. */
+    public static Fields fields(HealthIssue issue) {
+        return new Fields()
+                .withNonEmpty("alert", issue.alert())
+                .with("severity", issue.error() ? "error" : "warning")
+                .with("subject", issue.subject())
+                .with("message", issue.message())
+                .with("action", issue.action());
     }
 }

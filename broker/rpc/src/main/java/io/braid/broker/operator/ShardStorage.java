@@ -1,5 +1,6 @@
 package io.braid.broker.operator;
 
+import io.braid.protocol.json.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,5 +52,10 @@ public record ShardStorage(
     /** Returns the greatest value, or 0 if there are no shards. */
     public static long max(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) {
         return shards.stream().mapToLong(value).max().orElse(0);
+    }
+
+    /** Returns the fields that the command line and the HTTP API show. */
+    public Fields fields() {
+        return Fields.of("shard", shard).with("leader", broker).withAll(totals(List.of(this)));
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.operator;
 
+import io.braid.protocol.json.Fields;
 import java.util.List;
 
 /**
@@ -22,7 +23,11 @@ public record StorageStatus(
     public static final StorageStatus DISABLED = new StorageStatus("", List.of(), false, -1, List.of(), List.of());
 
     /** The time by which all records that have been deleted so far leave one location. */
-    public record Erasure(String location, long byMs, String waitingFor) {}
+    public record Erasure(String location, long byMs, String waitingFor) {
+        private Fields fields() {
+            return Fields.of("location", location).with("by", byMs).with("waitingFor", waitingFor);
+        }
+    }
 
     /** Returns the time by which the deleted records have left all locations, or -1 if none holds any. */
     public long erasedByMs() {
@@ -35,5 +40,17 @@ public record StorageStatus(
             return "blocked";
         }
         return erasure.isEmpty() ? "complete" : "scheduled";
+    }
+
+    /** Returns the fields that the command line and the HTTP API show for a store. Unknown times are null. */
+    public Fields fields() {
+        return Fields.of("enabled", true)
+                .with("store", url)
+                .withAll(ShardStorage.totals(shards))
+                .with("lastBackup", lastBackupMs() < 0 ? null : lastBackupMs())
+                .with("erasure", erasureState())
+                .with("erasedBy", erasedByMs() < 0 ? null : erasedByMs())
+                .with("erasureSteps", erasure.stream().map(Erasure::fields))
+                .with("problems", problems);
     }
 }

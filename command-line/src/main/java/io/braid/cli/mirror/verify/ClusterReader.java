@@ -1,13 +1,14 @@
 package io.braid.cli.mirror.verify;
 
+import io.braid.broker.operations.ConfigQuery;
+import io.braid.broker.operations.RequestSender;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.LinkSender;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
-import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
-import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
 import java.time.Duration;
@@ -31,10 +32,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -53,8 +51,6 @@ final class ClusterReader implements AutoCloseable {
 
     /** The time after which a topic without a route is checked for existence. */
     private static final long ROUTE_WAIT_MS = 250;
-
-    private static final int DESCRIBE_CONFIGS_VERSIONS = 4;
 
     /** A result, or the reason for its absence. */
     record Result<T>(T value, RuntimeException failure) {
@@ -82,7 +78,7 @@ final class ClusterReader implements AutoCloseable {
 
     /** A request to a leader about some of its partitions. The response omits the partitions to retry. */
     private interface Query<T> {
-        CompletableFuture<Map<TopicPartition, Result<T>>> send(BrokerLink leader, List<TopicPartition> partitions);
+        CompletableFuture<Map<TopicPartition, Result<T>>> send(RequestSender leader, List<TopicPartition> partitions);
     }
 
     private final String name;
@@ -92,11 +88,8 @@ final class ClusterReader implements AutoCloseable {
     /** @param name the cluster's name in messages */
     ClusterReader(String name, ClientOptions options) {
         this.name = name;
-        ClientConfig.Builder config = ClientConfig.builder(options.reachable())
-                .requestTimeout(REQUEST_TIMEOUT)
-                .autoCreateTopics(false);
-        options.setUp(config);
-        cluster = ClusterClient.open(config.build());
+        cluster = ClusterClient.open(
+                options.config(REQUEST_TIMEOUT).autoCreateTopics(false).build());
     }
 
     /** Returns the cluster id, or "" if the cluster has none. */
@@ -173,8 +166,7 @@ final class ClusterReader implements AutoCloseable {
 
     private Map<TopicPartition, Result<Long>> offsets(
             Collection<TopicPartition> partitions, long timestamp, IsolationLevel isolation) {
-        return ask(
-                partitions, (leader, some) -> LogRequests.offsets(leader, some, timestamp, isolation, REQUEST_TIMEOUT));
+        return ask(partitions, (leader, some) -> LogRequests.offsets(leader, some, timestamp, isolation));
     }
 
     PartitionReader reader(TopicPartition partition, Bounds first) {
@@ -217,7 +209,7 @@ final class ClusterReader implements AutoCloseable {
     private List<Batch> fetch(TopicPartition partition, long offset, long end, IsolationLevel isolation) {
         FetchResponseData.PartitionData response = ask(
                         List.of(partition),
-                        (leader, one) -> LogRequests.fetch(leader, partition, offset, end, isolation, REQUEST_TIMEOUT))
+                        (leader, one) -> LogRequests.fetch(leader, partition, offset, end, isolation))
                 .get(partition)
                 .get();
         try {
@@ -228,22 +220,13 @@ final class ClusterReader implements AutoCloseable {
     }
 
     private boolean isCompacted(String topic) {
-        DescribeConfigsRequestData request = new DescribeConfigsRequestData();
-        request.resources()
-                .add(new DescribeConfigsRequestData.DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic)
-                        .setConfigurationKeys(List.of(TopicConfig.CLEANUP_POLICY_CONFIG)));
+        ConfigQuery query = new ConfigQuery(false, false)
+                .add(ConfigResource.Type.TOPIC, topic, List.of(TopicConfig.CLEANUP_POLICY_CONFIG));
         try {
-            return PageClient.await(cluster.ask("the settings of " + topic, link -> link.send(
-                            ApiKeys.DESCRIBE_CONFIGS.id,
-                            link.versions().version(ApiKeys.DESCRIBE_CONFIGS, DESCRIBE_CONFIGS_VERSIONS),
-                            request,
-                            REQUEST_TIMEOUT)
-                    .thenApply(response -> {
-                        var result = ((DescribeConfigsResponseData) response)
-                                .results()
-                                .get(0);
+            return PageClient.await(cluster.ask(
+                    "the settings of " + topic,
+                    link -> query.send(new LinkSender(link, REQUEST_TIMEOUT)).thenApply(results -> {
+                        var result = results.get(0);
                         Errors.forCode(result.errorCode()).maybeThrow();
                         return result.configs().stream()
                                 .anyMatch(config -> config.name().equals(TopicConfig.CLEANUP_POLICY_CONFIG)
@@ -263,8 +246,10 @@ final class ClusterReader implements AutoCloseable {
             Map<Integer, List<TopicPartition>> byLeader = pending.stream().collect(Collectors.groupingBy(this::leader));
             byLeader.remove(-1);
             Map<Integer, CompletableFuture<Map<TopicPartition, Result<T>>>> responses = new HashMap<>();
-            byLeader.forEach((leader, some) ->
-                    responses.put(leader, cluster.askBroker(leader, "records", link -> query.send(link, some))));
+            byLeader.forEach((leader, some) -> responses.put(
+                    leader,
+                    cluster.askBroker(
+                            leader, "records", link -> query.send(new LinkSender(link, REQUEST_TIMEOUT), some))));
             responses.forEach((leader, response) -> collect(response, byLeader.get(leader), results));
             pending.removeIf(results::containsKey);
             if (pending.isEmpty() || System.nanoTime() - deadlineNs >= 0) {

@@ -1,10 +1,10 @@
 package io.braid.cli.mirror.verify;
 
+import io.braid.broker.operations.PartitionOperations;
+import io.braid.broker.operations.RequestSender;
 import io.braid.cli.mirror.verify.ClusterReader.Result;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
-import io.braid.client.network.BrokerLink;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,11 +26,6 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
@@ -41,8 +36,6 @@ import org.apache.kafka.common.requests.FetchResponse;
 /** Builds ListOffsets and Fetch requests, and interprets their responses. Stateless. */
 final class LogRequests {
 
-    private static final int LIST_OFFSETS_VERSIONS = 7;
-
     /** The last version that identifies topics by name. */
     private static final int FETCH_VERSIONS = 12;
 
@@ -52,32 +45,15 @@ final class LogRequests {
     private LogRequests() {}
 
     static CompletableFuture<Map<TopicPartition, Result<Long>>> offsets(
-            BrokerLink leader,
-            List<TopicPartition> partitions,
-            long timestamp,
-            IsolationLevel isolation,
-            Duration timeout) {
-        Map<String, ListOffsetsTopic> topics = new HashMap<>();
-        partitions.forEach(
-                partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                        .partitions()
-                        .add(new ListOffsetsPartition()
-                                .setPartitionIndex(partition.partition())
-                                .setTimestamp(timestamp)));
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(-1)
-                .setIsolationLevel(isolation.id())
-                .setTopics(List.copyOf(topics.values()));
-        short version = leader.versions().version(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS);
-        return leader.send(ApiKeys.LIST_OFFSETS.id, version, request, timeout).thenApply(response -> {
-            Map<TopicPartition, Result<Long>> offsets = new HashMap<>();
-            ((ListOffsetsResponseData) response).topics().forEach(topic -> topic.partitions().stream()
-                    .filter(partition -> partition.errorCode() != Errors.NONE.code() || partition.offset() >= 0)
-                    .forEach(partition -> offsets.put(
-                            new TopicPartition(topic.name(), partition.partitionIndex()),
-                            result(partition.errorCode(), partition.offset()))));
-            return offsets;
-        });
+            RequestSender leader, List<TopicPartition> partitions, long timestamp, IsolationLevel isolation) {
+        return new PartitionOperations(leader)
+                .offsets(partitions, isolation, (partition, query) -> query.setTimestamp(timestamp))
+                .thenApply(found -> {
+                    Map<TopicPartition, Result<Long>> offsets = new HashMap<>();
+                    found.values().removeIf(one -> one.errorCode() == Errors.NONE.code() && one.offset() < 0);
+                    found.forEach((partition, one) -> offsets.put(partition, result(one.errorCode(), one.offset())));
+                    return offsets;
+                });
     }
 
     /**
@@ -86,12 +62,7 @@ final class LogRequests {
      * @param end an offset that the partition is known to have reached at this isolation level
      */
     static CompletableFuture<Map<TopicPartition, Result<PartitionData>>> fetch(
-            BrokerLink leader,
-            TopicPartition partition,
-            long offset,
-            long end,
-            IsolationLevel isolation,
-            Duration timeout) {
+            RequestSender leader, TopicPartition partition, long offset, long end, IsolationLevel isolation) {
         FetchRequestData request = new FetchRequestData()
                 .setMaxWaitMs(FETCH_WAIT_MS)
                 .setMinBytes(1)
@@ -103,9 +74,7 @@ final class LogRequests {
                                 .setPartition(partition.partition())
                                 .setFetchOffset(offset)
                                 .setPartitionMaxBytes(FETCH_BYTES)))));
-        short version = leader.versions().version(ApiKeys.FETCH, FETCH_VERSIONS);
-        return leader.send(ApiKeys.FETCH.id, version, request, timeout).thenApply(message -> {
-            FetchResponseData response = (FetchResponseData) message;
+        return leader.request(request, FETCH_VERSIONS, FetchResponseData.class).thenApply(response -> {
             Errors.forCode(response.errorCode()).maybeThrow();
             return response.responses().stream()
                     .flatMap(topic -> topic.partitions().stream())

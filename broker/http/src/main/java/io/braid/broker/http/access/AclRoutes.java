@@ -1,6 +1,5 @@
 package io.braid.broker.http.access;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.config.AccessKeys;
 import io.braid.broker.handler.PageCollector;
@@ -13,8 +12,8 @@ import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
 import io.braid.image.ResourceName;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -88,18 +87,18 @@ public final class AclRoutes {
                 }
             }
         });
-        return CompletableFuture.completedFuture(ListPage.of(acls)
-                .toResponse("acls", AclRoutes::write, out -> out.writeBooleanField("enabled", enabled)));
+        return CompletableFuture.completedFuture(
+                ListPage.of(acls.page()).toResponse("acls", AclRoutes::fields, Fields.of("enabled", enabled)));
     }
 
-    private static void write(JsonGenerator out, AclBinding acl) throws IOException {
-        out.writeStringField("principal", acl.entry().principal());
-        out.writeStringField("host", acl.entry().host());
-        out.writeStringField("resourceType", word(acl.pattern().resourceType()));
-        out.writeStringField("name", acl.pattern().name());
-        out.writeStringField("patternType", word(acl.pattern().patternType()));
-        out.writeStringField("operation", word(acl.entry().operation()));
-        out.writeStringField("permission", word(acl.entry().permissionType()));
+    private static Fields fields(AclBinding acl) {
+        return Fields.of("principal", acl.entry().principal())
+                .with("host", acl.entry().host())
+                .with("resourceType", word(acl.pattern().resourceType()))
+                .with("name", acl.pattern().name())
+                .with("patternType", word(acl.pattern().patternType()))
+                .with("operation", word(acl.entry().operation()))
+                .with("permission", word(acl.entry().permissionType()));
     }
 
     private CompletableFuture<Response> create(Call call) {

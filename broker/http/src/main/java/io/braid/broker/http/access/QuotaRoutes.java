@@ -1,6 +1,5 @@
 package io.braid.broker.http.access;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.http.Response;
@@ -11,12 +10,11 @@ import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.broker.operations.Listings;
 import io.braid.image.TopicLimits;
-import io.braid.protocol.page.ListPageRequest;
-import io.braid.protocol.page.ListPageResponse;
-import io.braid.protocol.page.PageApis;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +28,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
@@ -66,29 +62,22 @@ public final class QuotaRoutes {
         if (cursor.length < 2 || !cursor[0].matches("[0-9]{1,9}")) {
             throw HttpError.invalid("invalid after=" + paging.after() + "; use the next value of the previous page");
         }
-        return call.client()
-                .request(
-                        new ListPageRequest(PageApis.QUOTAS, cursor[1], new DescribeClientQuotasRequestData()),
-                        PageApis.VERSION,
-                        ListPageResponse.class)
-                .thenApply(response -> {
-                    HttpError.check(response.error().code(), "");
-                    List<EntryData> all = ((DescribeClientQuotasResponseData) response.response()).entries();
-                    ListPage<Integer> page = new ListPage<>(
-                                    IntStream.range(Integer.parseInt(cursor[0]), all.size())
-                                            .filter(index -> matches(all.get(index), search))
-                                            .boxed()
-                                            .toList(),
-                                    response.next().isEmpty() ? "" : "0:" + response.next())
-                            .limit(paging.limit(), index -> (index + 1) + ":" + cursor[1]);
-                    Map<String, Map<String, Long>> usage = usage(page.entries().stream()
-                            .flatMap(index -> prefix(all.get(index)).stream())
-                            .collect(Collectors.toSet()));
-                    return page.toResponse(
-                            "quotas",
-                            (out, index) -> write(
-                                    out, all.get(index), prefix(all.get(index)).map(usage::get)));
-                });
+        return new Listings(call.client()).quotas(cursor[1]).thenApply(response -> {
+            List<EntryData> all = response.entries();
+            ListPage<Integer> page = new ListPage<>(
+                            IntStream.range(Integer.parseInt(cursor[0]), all.size())
+                                    .filter(index -> matches(all.get(index), search))
+                                    .boxed()
+                                    .toList(),
+                            response.next().isEmpty() ? "" : "0:" + response.next())
+                    .limit(paging.limit(), index -> (index + 1) + ":" + cursor[1]);
+            Map<String, Map<String, Long>> usage = usage(page.entries().stream()
+                    .flatMap(index -> prefix(all.get(index)).stream())
+                    .collect(Collectors.toSet()));
+            return page.toResponse(
+                    "quotas",
+                    index -> fields(all.get(index), prefix(all.get(index)).map(usage::get)));
+        });
     }
 
     private static boolean matches(EntryData entry, Substring search) {
@@ -118,31 +107,17 @@ public final class QuotaRoutes {
         return usage;
     }
 
-    private static void write(JsonGenerator out, EntryData entry, Optional<Map<String, Long>> usage)
-            throws IOException {
-        out.writeObjectFieldStart("entity");
-        for (EntityData part : entry.entity()) {
-            out.writeStringField(part.entityType(), part.entityName());
-        }
-        out.writeEndObject();
-        out.writeObjectFieldStart("limits");
+    private static Fields fields(EntryData entry, Optional<Map<String, Long>> usage) {
+        Fields entity = new Fields();
+        entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
+        Fields limits = new Fields();
+        Fields used = new Fields();
         for (ValueData quota : entry.values()) {
-            out.writeFieldName(quota.key());
-            out.writeNumber(BigDecimal.valueOf(Math.min(quota.value(), Double.MAX_VALUE))
-                    .stripTrailingZeros()
-                    .toPlainString());
+            BigDecimal limit = BigDecimal.valueOf(Math.min(quota.value(), Double.MAX_VALUE));
+            limits.put(quota.key(), new Json.Raw(limit.stripTrailingZeros().toPlainString()));
+            used.with(quota.key(), usage.map(all -> all.get(quota.key())));
         }
-        out.writeEndObject();
-        if (usage.isPresent()) {
-            out.writeObjectFieldStart("usage");
-            for (ValueData quota : entry.values()) {
-                Long used = usage.get().get(quota.key());
-                if (used != null) {
-                    out.writeNumberField(quota.key(), used);
-                }
-            }
-            out.writeEndObject();
-        }
+        return Fields.of("entity", entity).with("limits", limits).withIf(usage.isPresent(), "usage", used);
     }
 
     private CompletableFuture<Response> alter(Call call) {

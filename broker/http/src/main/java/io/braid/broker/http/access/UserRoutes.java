@@ -9,11 +9,13 @@ import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -53,16 +55,7 @@ public final class UserRoutes {
             PageCollector<DescribeUserScramCredentialsResult> users =
                     new PageCollector<>(paging.after(), paging.limit());
             all.stream().filter(user -> search.occursIn(user.user())).forEach(user -> users.offer(user.user(), user));
-            return ListPage.of(users).toResponse("users", (out, user) -> {
-                out.writeStringField("name", user.user());
-                out.writeArrayFieldStart("mechanisms");
-                for (ScramMechanism mechanism : ScramMechanism.values()) {
-                    if (user.credentialInfos().stream().anyMatch(info -> info.mechanism() == mechanism.type())) {
-                        out.writeString(mechanism.mechanismName());
-                    }
-                }
-                out.writeEndArray();
-            });
+            return ListPage.of(users.page()).toResponse("users", UserRoutes::fields);
         });
     }
 
@@ -150,5 +143,12 @@ public final class UserRoutes {
                     response.results().forEach(result -> HttpError.check(result.errorCode(), result.errorMessage()));
                     return Response.empty(HttpResponseStatus.NO_CONTENT);
                 });
+    }
+
+    private static Fields fields(DescribeUserScramCredentialsResult user) {
+        Stream<String> mechanisms = Stream.of(ScramMechanism.values())
+                .filter(one -> user.credentialInfos().stream().anyMatch(info -> info.mechanism() == one.type()))
+                .map(ScramMechanism::mechanismName);
+        return Fields.of("name", user.user()).with("mechanisms", mechanisms);
     }
 }

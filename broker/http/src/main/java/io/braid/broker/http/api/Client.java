@@ -2,17 +2,24 @@ package io.braid.broker.http.api;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.gateway.Gateway;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
+import io.braid.broker.operations.RequestSender;
+import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
+import java.util.Collections;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -23,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Sends the Kafka requests that one HTTP request needs. To the request handlers it looks like a Kafka client with a
  * dedicated connection to a gateway listener. Thread-safe.
  */
-public final class Client implements AutoCloseable {
+public final class Client implements RequestSender, AutoCloseable {
     /** The client id of these requests in quotas and the audit log. */
     private static final String CLIENT_ID = Caller.HTTP_CLIENT_ID;
 
@@ -69,11 +76,14 @@ public final class Client implements AutoCloseable {
         return new Caller(connection.principal(), LISTENER, connection.remoteAddress(), CLIENT_ID);
     }
 
-    /**
-     * Sends a request to the responsible leader or coordinator. The future completes on this client's executor.
-     *
-     * @param type the class of the response
-     */
+    /** Sends a request to the responsible leader or coordinator. The future completes on this client's executor. */
+    @Override
+    public CompletableFuture<ApiMessage> exchange(ApiMessage request, int version) {
+        return request(request, version, ApiMessage.class);
+    }
+
+    /** Saves the default's extra stage, because fetches also take this path. */
+    @Override
     public <R extends ApiMessage> CompletableFuture<R> request(ApiMessage request, int version, Class<R> type) {
         return request(OptionalInt.empty(), request, version, 0, type);
     }
@@ -96,6 +106,22 @@ public final class Client implements AutoCloseable {
                 && produced.responses().stream()
                         .flatMap(topic -> topic.partitionResponses().stream())
                         .anyMatch(partition -> partition.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code());
+    }
+
+    public RequestSender broker(int id) {
+        return (request, version) -> requestFromBroker(id, request, version, ApiMessage.class);
+    }
+
+    /** Runs an operation on every running broker. Returns the results by broker id, and omits brokers that fail. */
+    public <T> CompletableFuture<Map<Integer, T>> onAllBrokers(
+            ClusterImage image, Function<RequestSender, CompletableFuture<T>> operation) {
+        Map<Integer, T> results = Collections.synchronizedMap(new TreeMap<>());
+        return Futures.all(image.brokers().stream()
+                        .filter(one -> !one.fenced())
+                        .map(one ->
+                                operation.apply(broker(one.id())).thenAccept(result -> results.put(one.id(), result)))
+                        .toList())
+                .handle((done, failure) -> results);
     }
 
     /** Sends a request to a specific broker. */

@@ -2,9 +2,12 @@ package io.braid.broker.http.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.operations.GroupOperations;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.page.GroupMembersResponse.Summary;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -71,6 +74,13 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
             throw HttpError.of(Errors.GROUP_AUTHORIZATION_FAILED, "no " + operation + " permission on group " + group);
         }
         return group;
+    }
+
+    /** Describes the group in the path. Without the offsets topic, no group exists and a request would time out. */
+    public CompletableFuture<Optional<Summary>> findGroup(Call call) {
+        return image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : new GroupOperations(call.client(), call.path("group")).find();
     }
 
     /** Rejects a partition that the topic does not have. */

@@ -1,9 +1,8 @@
 package io.braid.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -122,25 +121,14 @@ public final class HttpError extends RuntimeException {
     }
 
     public Response toResponse() {
-        Response response = Response.json(status, out -> {
-            out.writeStartObject();
-            out.writeFieldName("error");
-            writeTo(out);
-            out.writeEndObject();
-        });
+        Response response = Response.json(status, Fields.of("error", fields()));
         for (Map.Entry<String, String> header : headers.entrySet()) {
             response = response.with(header.getKey(), header.getValue());
         }
         return response;
     }
 
-    public void writeTo(JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("code", code);
-        out.writeStringField("message", getMessage());
-        for (Map.Entry<String, Long> number : numbers.entrySet()) {
-            out.writeNumberField(number.getKey(), number.getValue());
-        }
-        out.writeEndObject();
+    public Fields fields() {
+        return Fields.of("code", code).with("message", getMessage()).withAll(numbers);
     }
 }

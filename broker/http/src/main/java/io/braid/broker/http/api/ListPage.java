@@ -1,14 +1,13 @@
 package io.braid.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.http.HttpLimits;
-import io.braid.broker.http.JsonBody;
 import io.braid.broker.http.Response;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,18 +25,11 @@ public record ListPage<T>(List<T> entries, String next) {
 
     private static final long LOOKUP_NS = TimeUnit.SECONDS.toNanos(HttpLimits.MAX_LOOKUP_SECONDS);
 
-    /** Writes the fields of one entry. */
-    @FunctionalInterface
-    public interface Fields<T> {
-        void write(JsonGenerator out, T entry) throws IOException;
-    }
-
     public ListPage {
         entries = List.copyOf(entries);
     }
 
-    public static <T> ListPage<T> of(PageCollector<T> collected) {
-        PageCollector.Page<T> page = collected.page();
+    public static <T> ListPage<T> of(PageCollector.Page<T> page) {
         return new ListPage<>(page.entries(), page.next());
     }
 
@@ -45,17 +37,12 @@ public record ListPage<T>(List<T> entries, String next) {
         return new ListPage<>(entries.stream().filter(test).toList(), next);
     }
 
-    /** For a search, writes the number of these entries that it has covered if its results end at a cursor. */
-    public void writeScanned(JsonGenerator out, Substring search, Function<T, String> cursor, String end)
-            throws IOException {
-        if (!search.isEmpty()) {
-            out.writeNumberField(
-                    "scanned",
-                    entries.stream()
-                            .filter(entry ->
-                                    end.isEmpty() || cursor.apply(entry).compareTo(end) <= 0)
-                            .count());
-        }
+    /** For a search, reports the number of these entries that it has covered if its results end at a cursor. */
+    public Fields scanned(Substring search, Function<T, String> cursor, String end) {
+        long covered = entries.stream()
+                .filter(entry -> end.isEmpty() || cursor.apply(entry).compareTo(end) <= 0)
+                .count();
+        return new Fields().withIf(!search.isEmpty(), "scanned", covered);
     }
 
     /** Keeps the first entries. {@code cursor} returns the cursor that follows an entry. */
@@ -93,24 +80,13 @@ public record ListPage<T>(List<T> entries, String next) {
     }
 
     /** Builds a response that has the entries in the array {@code name}. */
-    public Response toResponse(String name, Fields<T> fields) {
-        return toResponse(name, fields, out -> {});
+    public Response toResponse(String name, Function<T, Fields> fields) {
+        return toResponse(name, fields, Map.of());
     }
 
-    /** Builds a response with further fields, which {@code others} writes. */
-    public Response toResponse(String name, Fields<T> fields, JsonBody others) {
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart(name);
-            for (T entry : entries) {
-                out.writeStartObject();
-                fields.write(out, entry);
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            others.writeTo(out);
-            Paging.writeNext(out, Optional.of(next).filter(cursor -> !cursor.isEmpty()));
-            out.writeEndObject();
-        });
+    /** Builds a response with further fields. */
+    public Response toResponse(String name, Function<T, Fields> fields, Map<String, ?> others) {
+        return Response.json(
+                Fields.of(name, entries.stream().map(fields)).withAll(others).withNonEmpty("next", next));
     }
 }

@@ -1,9 +1,6 @@
 package io.braid.broker.http.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
-import java.io.IOException;
-import java.util.Optional;
 
 /**
  * The requested page of a list. Immutable.
@@ -33,12 +30,5 @@ public record Paging(String after, int limit) {
             throw HttpError.invalid("invalid after=" + after + "; use the next value of the previous page");
         }
         return Integer.parseInt(after) + 1;
-    }
-
-    /** Writes the {@code next} field, unless this is the last page. */
-    public static void writeNext(JsonGenerator out, Optional<String> next) throws IOException {
-        if (next.isPresent()) {
-            out.writeStringField("next", next.get());
-        }
     }
 }

@@ -1,51 +1,40 @@
 package io.braid.broker.http.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.peer.ReplicationApis;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Writes the brokers of a cluster as JSON. Stateless. */
+/** Describes the brokers of a cluster. Stateless. */
 final class Brokers {
     private Brokers() {}
 
-    static void write(JsonGenerator out, ClusterImage image, Map<Integer, Disk> disks) throws IOException {
+    static Stream<Fields> fields(ClusterImage image, Map<Integer, Disk> disks) {
         Map<Integer, Integer> led = new HashMap<>();
         Map<Integer, Integer> held = new HashMap<>();
         for (ShardImage shard : image.shards()) {
             led.merge(shard.leader(), 1, Integer::sum);
             shard.replicas().forEach(broker -> held.merge(broker, 1, Integer::sum));
         }
-        out.writeArrayFieldStart("brokers");
-        for (BrokerImage broker : image.brokers()) {
-            out.writeStartObject();
-            out.writeNumberField("id", broker.id());
+        return image.brokers().stream().map(broker -> {
             Optional<Endpoint> endpoint = broker.endpoints().stream()
                     .filter(one -> !one.listener().equals(ReplicationApis.LISTENER))
                     .findFirst();
-            if (endpoint.isPresent()) {
-                out.writeStringField("host", endpoint.get().host());
-                out.writeNumberField("port", endpoint.get().port());
-            }
-            if (broker.rack().isPresent()) {
-                out.writeStringField("rack", broker.rack().get());
-            }
-            out.writeStringField("state", broker.fenced() ? "fenced" : broker.cordoned() ? "draining" : "up");
-            out.writeNumberField("leads", led.getOrDefault(broker.id(), 0));
-            out.writeNumberField("shards", held.getOrDefault(broker.id(), 0));
-            Disk disk = disks.get(broker.id());
-            if (disk != null && disk.totalBytes() > 0) {
-                out.writeNumberField("diskUsed", disk.totalBytes() - disk.usableBytes());
-                out.writeNumberField("diskTotal", disk.totalBytes());
-            }
-            out.writeEndObject();
-        }
-        out.writeEndArray();
+            Optional<Disk> disk = Optional.ofNullable(disks.get(broker.id())).filter(one -> one.totalBytes() > 0);
+            return Fields.of("id", broker.id())
+                    .with("host", endpoint.map(Endpoint::host))
+                    .with("port", endpoint.map(Endpoint::port))
+                    .with("rack", broker.rack())
+                    .with("state", broker.fenced() ? "fenced" : broker.cordoned() ? "draining" : "up")
+                    .with("leads", led.getOrDefault(broker.id(), 0))
+                    .with("shards", held.getOrDefault(broker.id(), 0))
+                    .with("diskUsed", disk.map(one -> one.totalBytes() - one.usableBytes()))
+                    .with("diskTotal", disk.map(Disk::totalBytes));
+        });
     }
 }

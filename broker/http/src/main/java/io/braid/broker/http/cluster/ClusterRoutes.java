@@ -1,6 +1,5 @@
 package io.braid.broker.http.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -9,9 +8,11 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.http.topic.Settings;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.operator.HealthIssues;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,48 +68,24 @@ public final class ClusterRoutes {
             ClusterImage image, Map<Integer, Disk> disks, DescribeQuorumResponseData quorum, List<HealthIssue> issues) {
         boolean known = !quorum.topics().isEmpty();
         int leader = known ? Quorum.partition(quorum).leaderId() : -1;
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeStringField("clusterId", image.clusterId());
-            out.writeNumberField("nodeId", cluster.nodeId());
-            if (!version.isEmpty()) {
-                out.writeStringField("version", version);
-            }
-            out.writeNumberField("metadataVersion", image.metadataVersion());
-            out.writeNumberField("time", System.currentTimeMillis());
-            out.writeNumberField("topics", image.topicCount());
-            out.writeNumberField("partitions", image.partitionCount());
-            internalCounts(out, image);
-            Brokers.write(out, image, disks);
-            out.writeObjectFieldStart("controller");
-            out.writeNumberField("leader", leader);
-            out.writeArrayFieldStart("voters");
-            if (known) {
-                for (ReplicaState voter : Quorum.partition(quorum).currentVoters()) {
-                    out.writeNumber(voter.replicaId());
-                }
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-            rates(out);
-            out.writeArrayFieldStart("attention");
-            for (HealthIssue item : issues) {
-                out.writeStartObject();
-                if (!item.alert().isEmpty()) {
-                    out.writeStringField("alert", item.alert());
-                }
-                out.writeStringField("severity", item.error() ? "error" : "warning");
-                out.writeStringField("subject", item.subject());
-                out.writeStringField("message", item.message());
-                out.writeStringField("action", item.action());
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        List<ReplicaState> voters = known ? Quorum.partition(quorum).currentVoters() : List.of();
+        Fields controller =
+                Fields.of("leader", leader).with("voters", voters.stream().map(ReplicaState::replicaId));
+        return Response.json(Fields.of("clusterId", image.clusterId())
+                .with("nodeId", cluster.nodeId())
+                .withNonEmpty("version", version)
+                .with("metadataVersion", image.metadataVersion())
+                .with("time", System.currentTimeMillis())
+                .with("topics", image.topicCount())
+                .with("partitions", image.partitionCount())
+                .withAll(internalCounts(image))
+                .with("brokers", Brokers.fields(image, disks))
+                .with("controller", controller)
+                .with("rates", rates())
+                .with("attention", issues.stream().map(HealthIssues::fields)));
     }
 
-    private static void internalCounts(JsonGenerator out, ClusterImage image) throws IOException {
+    private static Fields internalCounts(ClusterImage image) {
         List<TopicImage> internal = Stream.of(
                         Topic.GROUP_METADATA_TOPIC_NAME,
                         Topic.TRANSACTION_STATE_TOPIC_NAME,
@@ -116,50 +93,40 @@ public final class ClusterRoutes {
                 .flatMap(name -> image.topic(name).stream())
                 .filter(TopicImage::internal)
                 .toList();
-        out.writeNumberField("internalTopics", internal.size());
-        out.writeNumberField(
-                "internalPartitions",
-                internal.stream().mapToLong(TopicImage::partitionCount).sum());
+        return Fields.of("internalTopics", internal.size())
+                .with(
+                        "internalPartitions",
+                        internal.stream().mapToLong(TopicImage::partitionCount).sum());
     }
 
-    private void rates(JsonGenerator out) throws IOException {
-        out.writeObjectFieldStart("rates");
-        for (Map.Entry<String, double[]> series : history.last(1).series().entrySet()) {
-            double[] values = series.getValue();
+    private Fields rates() {
+        Fields rates = new Fields();
+        history.last(1).series().forEach((name, values) -> {
             if (values.length > 0) {
-                out.writeNumberField(series.getKey(), values[values.length - 1]);
+                rates.put(name, values[values.length - 1]);
             }
-        }
-        out.writeEndObject();
+        });
+        return rates;
     }
 
     private CompletableFuture<Response> history(Call call) {
         cluster.authorizeDescribe(call);
         int minutes = call.query().number("minutes", MINUTES, 1, MINUTES);
         RecentTraffic.Samples stretch = history.last(minutes * 60_000L / RecentTraffic.STEP_MS);
-        return CompletableFuture.completedFuture(Response.json(out -> {
-            out.writeStartObject();
-            out.writeNumberField("stepMs", RecentTraffic.STEP_MS);
-            out.writeNumberField("from", stretch.fromMs());
-            out.writeObjectFieldStart("series");
-            for (Map.Entry<String, double[]> series : stretch.series().entrySet()) {
-                out.writeFieldName(series.getKey());
-                out.writeArray(series.getValue(), 0, series.getValue().length);
-            }
-            out.writeEndObject();
-            out.writeEndObject();
-        }));
+        Fields series = new Fields();
+        stretch.series()
+                .forEach(
+                        (name, values) -> series.put(name, Arrays.stream(values).boxed()));
+        return CompletableFuture.completedFuture(Response.json(Fields.of("stepMs", RecentTraffic.STEP_MS)
+                .with("from", stretch.fromMs())
+                .with("series", series)));
     }
 
     private CompletableFuture<Response> brokers(Call call) {
         cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         return Disk.all(call.client(), image)
-                .thenApply(disks -> Response.json(out -> {
-                    out.writeStartObject();
-                    Brokers.write(out, image, disks);
-                    out.writeEndObject();
-                }));
+                .thenApply(disks -> Response.json(Fields.of("brokers", Brokers.fields(image, disks))));
     }
 
     private CompletableFuture<Response> configuration(Call call) {
@@ -168,11 +135,7 @@ public final class ClusterRoutes {
             throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "broker " + broker + " is not running");
         }
         return Settings.of(call.client(), ConfigResource.Type.BROKER, Integer.toString(broker))
-                .thenApply(settings -> Response.json(out -> {
-                    out.writeStartObject();
-                    out.writeNumberField("broker", broker);
-                    Settings.write(out, settings);
-                    out.writeEndObject();
-                }));
+                .thenApply(settings -> Response.json(Fields.of("broker", broker)
+                        .with("settings", settings.stream().map(Settings::fields))));
     }
 }

@@ -3,8 +3,10 @@ package io.braid.broker.http.cluster;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
-import java.util.List;
+import io.braid.protocol.json.Fields;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
@@ -12,6 +14,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /** Describes the controller quorum as the active controller sees it. Stateless. */
 final class Quorum {
@@ -20,10 +23,8 @@ final class Quorum {
     private Quorum() {}
 
     static CompletableFuture<DescribeQuorumResponseData> describe(Client client) {
-        DescribeQuorumRequestData request = new DescribeQuorumRequestData()
-                .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
-                        .setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME)
-                        .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)))));
+        DescribeQuorumRequestData request =
+                DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
         return client.request(request, VERSION, DescribeQuorumResponseData.class)
                 .thenApply(response -> {
                     HttpError.check(response.errorCode(), response.errorMessage());
@@ -37,36 +38,21 @@ final class Quorum {
 
     static Response toResponse(DescribeQuorumResponseData quorum) {
         PartitionData partition = partition(quorum);
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeNumberField("leader", partition.leaderId());
-            out.writeNumberField("term", partition.leaderEpoch());
-            out.writeNumberField("commitIndex", partition.highWatermark());
-            out.writeArrayFieldStart("voters");
-            for (ReplicaState voter : partition.currentVoters()) {
-                out.writeStartObject();
-                out.writeNumberField("id", voter.replicaId());
-                Node node = quorum.nodes().find(voter.replicaId());
-                if (node != null && !node.listeners().isEmpty()) {
-                    Listener at = node.listeners().iterator().next();
-                    out.writeStringField("host", at.host());
-                    out.writeNumberField("port", at.port());
-                }
-                out.writeNumberField("logEnd", voter.logEndOffset());
-                out.writeNumberField("heard", voter.lastFetchTimestamp());
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            out.writeArrayFieldStart("observers");
-            for (ReplicaState observer : partition.observers()) {
-                out.writeStartObject();
-                out.writeNumberField("id", observer.replicaId());
-                out.writeNumberField("logEnd", observer.logEndOffset());
-                out.writeNumberField("heard", observer.lastFetchTimestamp());
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        Stream<Fields> voters = partition.currentVoters().stream()
+                .map(voter -> fields(voter, Optional.ofNullable(quorum.nodes().find(voter.replicaId()))));
+        return Response.json(Fields.of("leader", partition.leaderId())
+                .with("term", partition.leaderEpoch())
+                .with("commitIndex", partition.highWatermark())
+                .with("voters", voters)
+                .with("observers", partition.observers().stream().map(one -> fields(one, Optional.empty()))));
+    }
+
+    private static Fields fields(ReplicaState replica, Optional<Node> node) {
+        Optional<Listener> at = node.flatMap(known -> known.listeners().stream().findFirst());
+        return Fields.of("id", replica.replicaId())
+                .with("host", at.map(Listener::host))
+                .with("port", at.map(Listener::port))
+                .with("logEnd", replica.logEndOffset())
+                .with("heard", replica.lastFetchTimestamp());
     }
 }

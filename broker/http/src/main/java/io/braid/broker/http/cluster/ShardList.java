@@ -1,19 +1,17 @@
 package io.braid.broker.http.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.broker.operator.ShardStatsResponse;
 import io.braid.broker.operator.ShardStatus;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
-import java.io.IOException;
-import java.util.ArrayList;
+import io.braid.protocol.json.Fields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,78 +29,37 @@ final class ShardList {
         Paging paging = Paging.of(call.query());
         int first = paging.firstNumber();
         ClusterImage image = cluster.image();
-        List<ShardImage> shards = new ArrayList<>();
-        boolean more = false;
-        for (ShardImage shard : image.shards()) { // ordered by pool, and therefore by id
-            if (shard.id() >= first) {
-                if (shards.size() == paging.limit()) {
-                    more = true;
-                    break;
-                }
-                shards.add(shard);
-            }
-        }
-        Optional<String> next = more
-                ? Optional.of(Integer.toString(shards.get(shards.size() - 1).id()))
-                : Optional.empty();
+        List<ShardImage> shards = image.shards().stream() // ordered by pool, and therefore by id
+                .filter(shard -> shard.id() >= first)
+                .toList();
+        ListPage<ShardImage> page =
+                new ListPage<>(shards, "").limit(paging.limit(), last -> Integer.toString(last.id()));
         return statuses(call.client(), image)
-                .thenApply(statuses -> Response.json(out -> {
-                    out.writeStartObject();
-                    out.writeArrayFieldStart("shards");
-                    for (ShardImage shard : shards) {
-                        write(out, shard, statuses);
-                    }
-                    out.writeEndArray();
-                    Paging.writeNext(out, next);
-                    out.writeEndObject();
-                }));
+                .thenApply(statuses -> page.toResponse("shards", shard -> fields(shard, statuses)));
     }
 
     /** Queries the status of the replicas on all brokers. Brokers that do not respond are omitted. */
     private static CompletableFuture<Map<ReplicaKey, ShardStatus>> statuses(Client client, ClusterImage image) {
-        Map<ReplicaKey, ShardStatus> found = new HashMap<>();
-        List<CompletableFuture<Void>> responses = new ArrayList<>();
-        for (BrokerImage broker : image.brokers()) {
-            if (!broker.fenced()) {
-                responses.add(
-                        client.requestFromBroker(broker.id(), new ShardStatsRequest(), 0, ShardStatsResponse.class)
-                                .handle((response, failure) -> {
-                                    if (response != null) {
-                                        synchronized (found) {
-                                            response.shards()
-                                                    .forEach(shard -> found.put(
-                                                            new ReplicaKey(broker.id(), shard.shardId()), shard));
-                                        }
-                                    }
-                                    return null;
-                                }));
-            }
-        }
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> found);
+        return client.onAllBrokers(image, broker -> broker.call(new ShardStatsRequest(), ShardStatsResponse.class))
+                .thenApply(responses -> {
+                    Map<ReplicaKey, ShardStatus> found = new HashMap<>();
+                    responses.forEach((broker, response) -> response.shards()
+                            .forEach(shard -> found.put(new ReplicaKey(broker, shard.shardId()), shard)));
+                    return found;
+                });
     }
 
-    private static void write(JsonGenerator out, ShardImage shard, Map<ReplicaKey, ShardStatus> statuses)
-            throws IOException {
-        ShardStatus leader = statuses.get(new ReplicaKey(shard.leader(), shard.id()));
-        out.writeStartObject();
-        out.writeNumberField("id", shard.id());
-        out.writeNumberField("pool", shard.poolId());
-        out.writeNumberField("leader", shard.leader());
-        numbers(out, "replicas", shard.replicas());
-        numbers(out, "inSync", shard.isr());
-        if (shard.moving()) {
-            out.writeObjectFieldStart("moving");
-            numbers(out, "to", shard.target());
-            if (leader != null) {
-                out.writeNumberField("progress", progress(shard, leader, statuses));
-            }
-            out.writeEndObject();
-        }
-        if (leader != null) {
-            out.writeNumberField("bytes", leader.bytes());
-        }
-        out.writeEndObject();
+    private static Fields fields(ShardImage shard, Map<ReplicaKey, ShardStatus> statuses) {
+        Optional<ShardStatus> leader = Optional.ofNullable(statuses.get(new ReplicaKey(shard.leader(), shard.id())));
+        Fields move = Fields.of("to", shard.target())
+                .with("progress", leader.map(status -> progress(shard, status, statuses)));
+        return Fields.of("id", shard.id())
+                .with("pool", shard.poolId())
+                .with("leader", shard.leader())
+                .with("replicas", shard.replicas())
+                .with("inSync", shard.isr())
+                .withIf(shard.moving(), "moving", move)
+                .with("bytes", leader.map(ShardStatus::bytes));
     }
 
     /** Returns the fraction of the leader's entries that the slowest new replica has, from 0 to 1. */
@@ -114,13 +71,5 @@ final class ShardList {
             least = Math.min(least, leader.nextLsn() == 0 ? 1 : (double) entries / leader.nextLsn());
         }
         return Math.floor(least * 1000) / 1000;
-    }
-
-    static void numbers(JsonGenerator out, String name, List<Integer> numbers) throws IOException {
-        out.writeArrayFieldStart(name);
-        for (int number : numbers) {
-            out.writeNumber(number);
-        }
-        out.writeEndArray();
     }
 }

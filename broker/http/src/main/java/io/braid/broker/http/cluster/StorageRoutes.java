@@ -1,10 +1,8 @@
 package io.braid.broker.http.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
@@ -13,10 +11,10 @@ import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes that describe the cluster's object storage and start uploads. Thread-safe. */
@@ -42,56 +40,23 @@ public final class StorageRoutes {
                     status.shards().stream().filter(one -> one.shard() >= first).toList();
             return new ListPage<>(shards, "")
                     .limit(paging.limit(), last -> Integer.toString(last.shard()))
-                    .toResponse("shards", StorageRoutes::writeShard, out -> writeSummary(out, status));
+                    .toResponse("shards", ShardStorage::fields, summary(status));
         });
     }
 
     private CompletableFuture<StorageStatus> request(Call call, short api) {
         return call.client()
-                .requestFromBroker(cluster.nodeId(), new StorageRequest(api), 0, StorageResponse.class)
-                .thenApply(response -> {
-                    HttpError.check(response.error().code(), response.message());
-                    return response.status();
-                });
+                .broker(cluster.nodeId())
+                .call(new StorageRequest(api), StorageResponse.class)
+                .thenApply(StorageResponse::status);
     }
 
-    private static void writeSummary(JsonGenerator out, StorageStatus status) throws IOException {
-        out.writeBooleanField("enabled", !status.url().isEmpty());
+    private static Fields summary(StorageStatus status) {
         if (status.url().isEmpty()) {
-            return;
+            return Fields.of("enabled", false);
         }
-        out.writeStringField("store", status.url());
-        writeTotals(out, status.shards());
-        if (status.lastBackupMs() >= 0) {
-            out.writeNumberField("lastBackup", status.lastBackupMs());
-        }
-        out.writeStringField("erasure", status.erasureState());
-        if (status.erasedByMs() >= 0) {
-            out.writeNumberField("erasedBy", status.erasedByMs());
-        }
-        out.writeArrayFieldStart("erasureSteps");
-        for (StorageStatus.Erasure step : status.erasure()) {
-            out.writeStartObject();
-            out.writeStringField("location", step.location());
-            out.writeNumberField("by", step.byMs());
-            out.writeStringField("waitingFor", step.waitingFor());
-            out.writeEndObject();
-        }
-        out.writeEndArray();
-        out.writeFieldName("problems");
-        out.writeArray(
-                status.problems().toArray(String[]::new), 0, status.problems().size());
-    }
-
-    private static void writeShard(JsonGenerator out, ShardStorage shard) throws IOException {
-        out.writeNumberField("shard", shard.shard());
-        out.writeNumberField("leader", shard.broker());
-        writeTotals(out, List.of(shard));
-    }
-
-    private static void writeTotals(JsonGenerator out, List<ShardStorage> shards) throws IOException {
-        for (Map.Entry<String, Long> total : ShardStorage.totals(shards).entrySet()) {
-            out.writeNumberField(total.getKey(), total.getValue());
-        }
+        Fields fields = status.fields();
+        fields.values().removeIf(Objects::isNull);
+        return fields;
     }
 }

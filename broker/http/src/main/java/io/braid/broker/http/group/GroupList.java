@@ -1,26 +1,23 @@
 package io.braid.broker.http.group;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Substring;
-import io.braid.protocol.page.GroupMembersRequest;
+import io.braid.broker.operations.GroupLag;
+import io.braid.broker.operations.GroupOperations;
+import io.braid.broker.operations.Listings;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.GroupMembersResponse;
 import io.braid.protocol.page.GroupsPageRequest;
-import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
-import io.braid.protocol.page.PageApis;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Lists groups in id order: all of them, or the consumers of one topic. Stateless. */
 final class GroupList {
@@ -41,13 +38,13 @@ final class GroupList {
         return groups(client, request).thenCompose(all -> all.filter(group -> search.occursIn(group.id()))
                 .limit(paging.limit(), Group::id)
                 .lookUp(Group::id, group -> (withLag && GroupType.parse(group.type()) != GroupType.SHARE
-                                ? new LagSum(client, group.id(), recent)
+                                ? GroupView.lagSum(client, group.id(), recent)
                                         .total()
                                         .handle((lag, failure) -> Optional.ofNullable(lag))
                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                         .thenCompose(lag -> row(client, group, lag)))
-                .thenApply(page -> page.toResponse(
-                        "groups", GroupList::write, out -> all.writeScanned(out, search, Group::id, page.next()))));
+                .thenApply(page ->
+                        page.toResponse("groups", GroupList::fields, all.scanned(search, Group::id, page.next()))));
     }
 
     /** Lists the groups that have committed offsets or assigned partitions in a topic, with their lag in it. */
@@ -58,45 +55,31 @@ final class GroupList {
         Client client = call.client();
         return groups(client, GroupsPageRequest.consuming(topic, paging.after()))
                 .thenCompose(all -> all.limit(paging.limit(), Group::id)
-                        .lookUp(Group::id, group -> new LagSum(client, group.id(), recent)
+                        .lookUp(Group::id, group -> GroupView.lagSum(client, group.id(), recent)
                                 .inTopic(topic)
                                 .thenCompose(lag -> lag.isPresent()
                                         ? row(client, group, lag)
                                         : CompletableFuture.completedFuture(Optional.<Row>empty()))))
-                .thenApply(page -> page.toResponse("groups", GroupList::write));
+                .thenApply(page -> page.toResponse("groups", GroupList::fields));
     }
 
     private static CompletableFuture<ListPage<Group>> groups(Client client, GroupsPageRequest request) {
-        return client.request(request, PageApis.VERSION, GroupsPageResponse.class)
-                .thenApply(response -> {
-                    HttpError.check(response.error().code(), "");
-                    return new ListPage<>(response.groups(), response.next());
-                });
+        return new Listings(client).groups(request).thenApply(ListPage::of);
     }
 
     /** Adds the member count, unless the coordinator is unavailable or the caller may only list the group. */
     private static CompletableFuture<Optional<Row>> row(Client client, Group group, Optional<GroupLag> lag) {
-        return client.request(
-                        new GroupMembersRequest(group.id(), Integer.MAX_VALUE),
-                        PageApis.VERSION,
-                        GroupMembersResponse.class)
-                .handle((response, failure) -> Optional.of(new Row(
-                        group,
-                        Optional.ofNullable(response)
-                                .filter(found -> found.error() == Errors.NONE)
-                                .map(found -> found.group().members()),
-                        lag)));
+        return new GroupOperations(client, group.id())
+                .find()
+                .exceptionally(failure -> Optional.empty())
+                .thenApply(found -> Optional.of(new Row(group, found.map(GroupMembersResponse.Summary::members), lag)));
     }
 
-    private static void write(JsonGenerator out, Row row) throws IOException {
-        out.writeStringField("id", row.group().id());
-        out.writeStringField("type", row.group().type());
-        out.writeStringField("state", row.group().state());
-        if (row.members().isPresent()) {
-            out.writeNumberField("members", row.members().get());
-        }
-        if (row.lag().isPresent()) {
-            row.lag().get().write(out);
-        }
+    private static Fields fields(Row row) {
+        return Fields.of("id", row.group().id())
+                .with("type", row.group().type())
+                .with("state", row.group().state())
+                .with("members", row.members())
+                .withAll(row.lag().map(GroupView::lagFields).orElseGet(Fields::new));
     }
 }

@@ -11,12 +11,11 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.OffsetSpec;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
-import io.braid.protocol.page.GroupMembersRequest;
-import io.braid.protocol.page.GroupMembersResponse;
-import io.braid.protocol.page.PageApis;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -103,18 +102,7 @@ public final class GroupRoutes {
     }
 
     private CompletableFuture<Boolean> exists(Call call) {
-        if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return call.client()
-                .request(new GroupMembersRequest(call.path("group"), 0), PageApis.VERSION, GroupMembersResponse.class)
-                .thenApply(members -> {
-                    if (members.error() == Errors.GROUP_ID_NOT_FOUND) {
-                        return false;
-                    }
-                    HttpError.check(members.error().code(), "");
-                    return true;
-                });
+        return cluster.findGroup(call).thenApply(Optional::isPresent);
     }
 
     private CompletableFuture<Response> reset(Call call) {
@@ -143,16 +131,8 @@ public final class GroupRoutes {
                         "to",
                         body.get("to").asText())
                 .thenCompose(offsets -> commit(call, topic, offsets)
-                        .thenApply(done -> Response.json(out -> {
-                            out.writeStartObject();
-                            out.writeStringField("topic", name);
-                            out.writeObjectFieldStart("committed");
-                            for (Map.Entry<Integer, Long> offset : offsets.entrySet()) {
-                                out.writeNumberField(Integer.toString(offset.getKey()), offset.getValue());
-                            }
-                            out.writeEndObject();
-                            out.writeEndObject();
-                        })));
+                        .thenApply(
+                                done -> Response.json(Fields.of("topic", name).with("committed", offsets))));
     }
 
     private static List<Integer> partitions(JsonNode given, TopicImage topic) {

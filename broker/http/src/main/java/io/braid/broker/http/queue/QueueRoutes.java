@@ -14,15 +14,14 @@ import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeQueuesResponse;
 import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
-import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RedriveQueuesResponse;
 import io.braid.broker.share.QueueFields;
 import io.braid.broker.share.QueueReport;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,12 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The routes that list, describe, configure, redrive and delete share groups. Thread-safe. */
 public final class QueueRoutes {
-    private static final int VERSION = 0;
 
     private final Cluster cluster;
     private final ShareGroups groups;
@@ -59,14 +56,11 @@ public final class QueueRoutes {
         Paging paging = Paging.of(call.query());
         ListQueuesRequest request =
                 new ListQueuesRequest(call.query().text("prefix", ""), paging.after(), paging.limit());
-        return send(call, request, ListQueuesResponse.class).thenApply(page -> {
+        return call.client().call(request, ListQueuesResponse.class).thenApply(page -> {
             QueueFields fields = new QueueFields(System.currentTimeMillis());
-            Map<String, Object> body = new LinkedHashMap<>();
-            body.put("queues", page.groups().stream().map(fields::group).toList());
-            body.put("next", page.next());
-            body.put("incomplete", page.incomplete());
-            body.values().removeIf(""::equals);
-            return json(body);
+            return json(Fields.of("queues", page.groups().stream().map(fields::group))
+                    .withNonEmpty("next", page.next())
+                    .withNonEmpty("incomplete", page.incomplete()));
         });
     }
 
@@ -79,7 +73,8 @@ public final class QueueRoutes {
         CompletableFuture<Optional<Summary>> summary = groups.find(call)
                 .exceptionally(failure -> Optional.empty())
                 .completeOnTimeout(Optional.empty(), HttpLimits.MAX_LOOKUP_SECONDS, TimeUnit.SECONDS);
-        return send(call, request, DescribeQueuesResponse.class)
+        return call.client()
+                .call(request, DescribeQueuesResponse.class)
                 .thenCombineAsync(
                         summary,
                         (response, group) -> toResponse(request, response.report(), group),
@@ -106,15 +101,8 @@ public final class QueueRoutes {
 
     private static CompletableFuture<Response> settings(Call call) {
         return Settings.of(call.client(), ConfigResource.Type.GROUP, call.path("group"))
-                .thenApply(all -> Response.json(out -> {
-                    out.writeStartObject();
-                    Settings.write(
-                            out,
-                            all.stream()
-                                    .filter(one -> QueueSettings.isShareGroupKey(one.name()))
-                                    .toList());
-                    out.writeEndObject();
-                }));
+                .thenApply(all -> all.stream().filter(one -> QueueSettings.isShareGroupKey(one.name())))
+                .thenApply(shown -> Response.json(Fields.of("settings", shown.map(Settings::fields))));
     }
 
     private CompletableFuture<Response> configure(Call call) {
@@ -138,17 +126,10 @@ public final class QueueRoutes {
                     if (topic.filter(String::isEmpty).isPresent()) {
                         throw HttpError.invalid("topic is empty; omit it to select all topics");
                     }
-                    return send(call, new RedriveQueuesRequest(group, topic.orElse("")), RedriveQueuesResponse.class);
+                    return call.client()
+                            .call(new RedriveQueuesRequest(group, topic.orElse("")), RedriveQueuesResponse.class);
                 })
                 .thenApply(response -> json(Map.of("records", response.records())));
-    }
-
-    private static <R extends OperatorResponse> CompletableFuture<R> send(
-            Call call, ApiMessage request, Class<R> type) {
-        return call.client().request(request, VERSION, type).thenApply(response -> {
-            HttpError.check(response.error().code(), response.message());
-            return response;
-        });
     }
 
     private static Response json(Map<String, Object> body) {

@@ -4,15 +4,11 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
-import io.braid.protocol.page.GroupMembersRequest;
-import io.braid.protocol.page.GroupMembersResponse;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
-import io.braid.protocol.page.PageApis;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -26,26 +22,15 @@ record ShareGroups(Cluster cluster) {
 
     /** Returns the group, or empty if it does not exist. Rejects a group of another type. */
     CompletableFuture<Optional<Summary>> find(Call call) {
-        String group = call.path("group");
-        if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        return call.client()
-                .request(
-                        new GroupMembersRequest(group, Integer.MAX_VALUE), PageApis.VERSION, GroupMembersResponse.class)
-                .thenApply(response -> {
-                    if (response.error() == Errors.GROUP_ID_NOT_FOUND) {
-                        return Optional.empty();
-                    }
-                    HttpError.check(response.error().code(), "");
-                    if (GroupType.parse(response.group().type()) != GroupType.SHARE) {
-                        throw HttpError.of(
-                                Errors.INCONSISTENT_GROUP_PROTOCOL,
-                                "group " + group + " has the type "
-                                        + response.group().type() + "; use another id for the share group");
-                    }
-                    return Optional.of(response.group());
-                });
+        return cluster.findGroup(call).thenApply(found -> {
+            if (found.isPresent() && GroupType.parse(found.get().type()) != GroupType.SHARE) {
+                throw HttpError.of(
+                        Errors.INCONSISTENT_GROUP_PROTOCOL,
+                        "group " + call.path("group") + " has the type "
+                                + found.get().type() + "; use another id for the share group");
+            }
+            return found;
+        });
     }
 
     /** Creates the group if it is missing, so that Kafka's tools can list and delete it. */

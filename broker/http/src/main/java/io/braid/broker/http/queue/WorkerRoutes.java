@@ -10,6 +10,7 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.schema.SchemaRegistry;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -100,22 +102,12 @@ public final class WorkerRoutes {
         List<Receipt> failed = receipts.stream().filter(failures::containsKey).toList();
         Optional<HttpError> error =
                 failed.stream().map(failures::get).max(Comparator.comparing(HttpError::isRetriable));
-        return Response.json(error.map(HttpError::status).orElse(HttpResponseStatus.OK), out -> {
-            out.writeStartObject();
-            out.writeNumberField("succeeded", receipts.size() - failed.size());
-            out.writeArrayFieldStart("failed");
-            for (Receipt receipt : failed) {
-                out.writeStartObject();
-                out.writeStringField("receipt", receipt.encode(group));
-                out.writeStringField("code", failures.get(receipt).code());
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            if (error.isPresent()) {
-                out.writeFieldName("error");
-                error.get().writeTo(out);
-            }
-            out.writeEndObject();
-        });
+        Stream<Fields> rows = failed.stream().map(one -> Fields.of("receipt", one.encode(group))
+                .with("code", failures.get(one).code()));
+        return Response.json(
+                error.map(HttpError::status).orElse(HttpResponseStatus.OK),
+                Fields.of("succeeded", receipts.size() - failed.size())
+                        .with("failed", rows)
+                        .with("error", error.map(HttpError::fields)));
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
@@ -16,14 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -32,7 +31,6 @@ public final class RecordSource {
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
-    private static final int LIST_OFFSETS_VERSION = 9;
     private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
@@ -105,26 +103,20 @@ public final class RecordSource {
             Collection<Integer> partitions,
             Consumer<ListOffsetsPartition> query,
             Function<ListOffsetsPartitionResponse, OptionalLong> result) {
-        ListOffsetsTopic requested = new ListOffsetsTopic().setName(topic.name());
-        for (int partition : partitions) {
-            ListOffsetsPartition data = new ListOffsetsPartition().setPartitionIndex(partition);
-            query.accept(data);
-            requested.partitions().add(data);
-        }
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(-1)
-                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-                .setTopics(List.of(requested));
-        return client.request(request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class)
-                .thenApply(response -> {
+        List<TopicPartition> names = partitions.stream()
+                .map(number -> new TopicPartition(topic.name(), number))
+                .toList();
+        return new PartitionOperations(client)
+                .offsets(names, IsolationLevel.READ_COMMITTED, (name, data) -> query.accept(data))
+                .thenApply(found -> {
                     Map<Integer, Long> offsets = new TreeMap<>();
-                    response.topics().forEach(one -> one.partitions().forEach(partition -> {
+                    found.values().forEach(partition -> {
                         HttpError.check(
                                 partition.errorCode(),
                                 "cannot read partition " + partition.partitionIndex() + " of " + topic.name() + ": "
                                         + Errors.forCode(partition.errorCode()).message());
                         result.apply(partition).ifPresent(value -> offsets.put(partition.partitionIndex(), value));
-                    }));
+                    });
                     return offsets;
                 });
     }

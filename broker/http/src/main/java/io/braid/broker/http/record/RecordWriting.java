@@ -7,6 +7,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
+import io.braid.protocol.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -232,7 +233,7 @@ final class RecordWriting {
             out.writeStartObject();
             if (rejection.isPresent()) {
                 out.writeFieldName("error");
-                rejection.get().writeTo(out);
+                Json.write(rejection.get().fields(), out);
             }
             out.writeArrayFieldStart("records");
             for (Written one : records) {

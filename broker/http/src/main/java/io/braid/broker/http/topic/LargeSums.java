@@ -3,14 +3,11 @@ package io.braid.broker.http.topic;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
-import io.braid.image.BrokerImage;
-import io.braid.image.ClusterImage;
+import io.braid.broker.operations.RequestSender;
+import io.braid.broker.operations.TopicSums;
 import io.braid.image.TopicImage;
-import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
-import io.braid.protocol.page.TopicSumsRequest;
-import io.braid.protocol.page.TopicSumsResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Computes the record and byte totals of topics and prefixes with very many partitions. That takes longer than a
@@ -124,55 +120,18 @@ final class LargeSums {
     }
 
     private CompletableFuture<TopicSum> add(Client client, Key subject, PartitionCursor from, TopicSum before) {
-        return page(client, cluster.nodeId(), subject, from, subject.end()).thenCompose(here -> {
-            PartitionCursor next = here.next();
-            return others(client, subject, from, next.isStart() ? subject.end() : next)
-                    .thenCompose(stored -> {
-                        TopicSum sum = here.sums().stream()
-                                .reduce(before, TopicSum::plus)
-                                .plus(stored);
-                        return next.isStart()
-                                ? CompletableFuture.completedFuture(sum)
-                                : CompletableFuture.completedFuture(sum)
-                                        .thenComposeAsync(so -> add(client, subject, next, so), AFTER_PAUSE);
-                    });
-        });
-    }
-
-    /** Sums the records and bytes that other brokers store in a range, but not their topic or partition counts. */
-    private CompletableFuture<TopicSum> others(Client client, Key subject, PartitionCursor from, PartitionCursor end) {
-        ClusterImage image = cluster.image();
-        List<CompletableFuture<TopicSumsResponse>> responses = new ArrayList<>();
-        for (BrokerImage broker : image.brokers()) {
-            if (!broker.fenced() && broker.id() != cluster.nodeId()) {
-                responses.add(page(client, broker.id(), subject, from, end));
-            }
-        }
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    TopicSum stored = TopicSum.none(subject.prefix());
-                    for (CompletableFuture<TopicSumsResponse> response : responses) {
-                        for (TopicSum sum : response.join().sums()) {
-                            stored = stored.plus(
-                                    new TopicSum(sum.prefix(), 0, 0, sum.records(), sum.bytes(), sum.written()));
-                        }
-                    }
-                    return stored;
-                });
-    }
-
-    private static CompletableFuture<TopicSumsResponse> page(
-            Client client, int broker, Key subject, PartitionCursor from, PartitionCursor end) {
-        return client.requestFromBroker(
-                        broker,
-                        new TopicSumsRequest(subject.prefix(), "", true, from, end),
-                        PageApis.VERSION,
-                        TopicSumsResponse.class)
-                .thenApply(response -> {
-                    if (response.error() != Errors.NONE) {
-                        throw response.error().exception();
-                    }
-                    return response;
+        List<RequestSender> brokers = new ArrayList<>(List.of(client.broker(cluster.nodeId())));
+        cluster.image().brokers().stream()
+                .filter(broker -> !broker.fenced() && broker.id() != cluster.nodeId())
+                .forEach(broker -> brokers.add(client.broker(broker.id())));
+        return new TopicSums(subject.prefix(), "", true)
+                .range(brokers, from, subject.end())
+                .thenCompose(range -> {
+                    CompletableFuture<TopicSum> sum = CompletableFuture.completedFuture(
+                            range.sums().stream().reduce(before, TopicSum::plus));
+                    return range.next().isStart()
+                            ? sum
+                            : sum.thenComposeAsync(partial -> add(client, subject, range.next(), partial), AFTER_PAUSE);
                 });
     }
 }

@@ -1,34 +1,28 @@
 package io.braid.broker.http.topic;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.record.RecordSource;
-import io.braid.image.BrokerImage;
+import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import java.io.IOException;
-import java.util.ArrayList;
+import io.braid.protocol.json.Fields;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.TopicPartition;
 
 /** Lists the partitions of a topic in order, optionally only those with records. Used by one thread at a time. */
 final class PartitionList {
-    private static final int LOG_DIRS_VERSION = 4;
     /** The number of partitions whose sizes are queried in one request. */
     private static final int SCAN_BATCH_PARTITIONS = 20_000;
     /** The limit for partitions that one page scans, even if all of them are empty. */
@@ -94,35 +88,15 @@ final class PartitionList {
                         return found;
                     });
         }
-        DescribableLogDirTopicCollection topics = new DescribableLogDirTopicCollection();
-        topics.add(new DescribableLogDirTopic()
-                .setTopic(topic.name())
-                .setPartitions(IntStream.range(from, to).boxed().toList()));
-        List<CompletableFuture<Void>> responses = new ArrayList<>();
-        for (BrokerImage broker : image.brokers()) {
-            if (!broker.fenced()) {
-                responses.add(client.requestFromBroker(
-                                broker.id(),
-                                new DescribeLogDirsRequestData().setTopics(topics),
-                                LOG_DIRS_VERSION,
-                                DescribeLogDirsResponseData.class)
-                        .handle((response, failure) -> {
-                            if (response != null) {
-                                synchronized (found) {
-                                    collectSizes(response, found);
-                                }
-                            }
-                            return null;
-                        }));
-            }
-        }
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> found);
-    }
-
-    private static void collectSizes(DescribeLogDirsResponseData response, Map<Integer, Long> found) {
-        response.results().forEach(directory -> directory.topics().forEach(one -> one.partitions()
-                .forEach(partition -> found.merge(partition.partitionIndex(), partition.partitionSize(), Math::max))));
+        Map<String, List<Integer>> partitions =
+                Map.of(topic.name(), IntStream.range(from, to).boxed().toList());
+        return client.onAllBrokers(image, broker -> new PartitionOperations(broker).sizes(partitions))
+                .thenApply(brokers -> {
+                    for (Map<TopicPartition, Long> replicas : brokers.values()) {
+                        replicas.forEach((name, bytes) -> found.merge(name.partition(), bytes, Math::max));
+                    }
+                    return found;
+                });
     }
 
     private CompletableFuture<Response> respond() {
@@ -141,48 +115,23 @@ final class PartitionList {
     }
 
     private Response respond(Map<Integer, Long> starts, Map<Integer, Long> ends) {
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("partitions");
-            for (Map.Entry<Integer, Long> one : sizes.entrySet()) {
-                write(out, one.getKey(), one.getValue(), starts, ends);
-            }
-            out.writeEndArray();
-            Paging.writeNext(
-                    out, next < topic.partitionCount() ? Optional.of(Integer.toString(next - 1)) : Optional.empty());
-            out.writeEndObject();
-        });
+        String cursor = next < topic.partitionCount() ? Integer.toString(next - 1) : "";
+        return new ListPage<>(List.copyOf(sizes.keySet()), cursor)
+                .toResponse("partitions", partition -> fields(partition, starts.get(partition), ends.get(partition)));
     }
 
-    private void write(JsonGenerator out, int partition, long bytes, Map<Integer, Long> starts, Map<Integer, Long> ends)
-            throws IOException {
+    /** Returns the fields of a partition, whose offsets are null if they are unknown. */
+    private Fields fields(int partition, Long start, Long end) {
         ShardImage shard = image.shardOf(topic, partition);
-        out.writeStartObject();
-        out.writeNumberField("partition", partition);
-        out.writeNumberField("shard", shard.id());
-        out.writeNumberField("leader", shard.leader());
-        numbers(out, "replicas", shard.replicas());
-        numbers(out, "inSync", shard.isr());
-        if (starts.containsKey(partition)) {
-            out.writeNumberField("start", starts.get(partition));
-        }
-        if (ends.containsKey(partition)) {
-            out.writeNumberField("end", ends.get(partition));
-        }
-        if (viewRecords.containsKey(partition)) {
-            out.writeNumberField("records", viewRecords.get(partition));
-        } else if (!topic.isView() && starts.containsKey(partition) && ends.containsKey(partition)) {
-            out.writeNumberField("records", Math.max(0, ends.get(partition) - starts.get(partition)));
-        }
-        out.writeNumberField("bytes", bytes);
-        out.writeEndObject();
-    }
-
-    private static void numbers(JsonGenerator out, String name, List<Integer> numbers) throws IOException {
-        out.writeArrayFieldStart(name);
-        for (int number : numbers) {
-            out.writeNumber(number);
-        }
-        out.writeEndArray();
+        long records = topic.isView() || start == null || end == null ? -1 : Math.max(0, end - start);
+        return Fields.of("partition", partition)
+                .with("shard", shard.id())
+                .with("leader", shard.leader())
+                .with("replicas", shard.replicas())
+                .with("inSync", shard.isr())
+                .withIf(start != null, "start", start)
+                .withIf(end != null, "end", end)
+                .withKnown("records", viewRecords.getOrDefault(partition, records))
+                .with("bytes", sizes.get(partition));
     }
 }

@@ -17,6 +17,7 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.PrefixRules.Rule;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
@@ -55,15 +56,10 @@ public final class RuleRoutes {
                 rules.offer(RuleName.of(rule.prefix()), rule);
             }
         });
-        return CompletableFuture.completedFuture(ListPage.of(rules).toResponse("rules", (out, rule) -> {
-            out.writeStringField("name", RuleName.of(rule.prefix()));
-            out.writeStringField("prefix", rule.prefix());
-            out.writeObjectFieldStart("settings");
-            for (Map.Entry<String, String> setting : rule.settings().entrySet()) {
-                out.writeStringField(setting.getKey(), setting.getValue());
-            }
-            out.writeEndObject();
-        }));
+        return CompletableFuture.completedFuture(
+                ListPage.of(rules.page()).toResponse("rules", rule -> Fields.of("name", RuleName.of(rule.prefix()))
+                        .with("prefix", rule.prefix())
+                        .with("settings", rule.settings())));
     }
 
     private CompletableFuture<Response> alter(Call call) {

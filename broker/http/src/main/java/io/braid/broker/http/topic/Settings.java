@@ -1,20 +1,17 @@
 package io.braid.broker.http.topic;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
-import java.io.IOException;
+import io.braid.broker.operations.ConfigQuery;
+import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
@@ -24,7 +21,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /** Alters and describes the configuration of a resource, including the source of each value. Stateless. */
 public final class Settings {
-    private static final int VERSION = 4;
     private static final int ALTER_VERSION = 1;
 
     private static final Map<ConfigSource, String> SOURCES = Map.of(
@@ -40,48 +36,26 @@ public final class Settings {
     /** Returns all configuration entries of a resource. Sensitive entries have no value. */
     public static CompletableFuture<List<DescribeConfigsResourceResult>> of(
             Client client, ConfigResource.Type type, String name) {
-        DescribeConfigsRequestData request = new DescribeConfigsRequestData()
-                .setIncludeDocumentation(true)
-                .setIncludeSynonyms(type == ConfigResource.Type.TOPIC);
-        request.resources()
-                .add(new DescribeConfigsResource()
-                        .setResourceType(type.id())
-                        .setResourceName(name)
-                        .setConfigurationKeys(null));
-        return client.request(request, VERSION, DescribeConfigsResponseData.class)
-                .thenApply(response -> {
-                    DescribeConfigsResponseData.DescribeConfigsResult result =
-                            response.results().get(0);
-                    HttpError.check(result.errorCode(), result.errorMessage());
-                    return result.configs();
-                });
+        ConfigQuery query = new ConfigQuery(type == ConfigResource.Type.TOPIC, true).add(type, name, List.of());
+        return query.send(client).thenApply(results -> {
+            var result = results.get(0);
+            HttpError.check(result.errorCode(), result.errorMessage());
+            return result.configs();
+        });
     }
 
-    /** Writes the {@code settings} field. */
-    public static void write(JsonGenerator out, List<DescribeConfigsResourceResult> settings) throws IOException {
-        out.writeArrayFieldStart("settings");
-        for (DescribeConfigsResourceResult setting : settings) {
-            out.writeStartObject();
-            out.writeStringField("key", setting.name());
-            out.writeStringField("value", setting.value());
-            out.writeStringField("source", SOURCES.getOrDefault(ConfigSource.forId(setting.configSource()), "other"));
-            String origin = setting.synonyms().isEmpty()
-                    ? ""
-                    : setting.synonyms().get(0).name();
-            if (RuleName.isFromRule(origin)) {
-                out.writeStringField("rule", origin.substring(0, origin.lastIndexOf(':')));
-            }
-            out.writeBooleanField("changeable", !setting.readOnly());
-            if (setting.readOnly()) {
-                out.writeBooleanField("readOnly", true);
-            }
-            if (setting.isSensitive()) {
-                out.writeBooleanField("secret", true);
-            }
-            out.writeStringField("documentation", setting.documentation());
-            out.writeEndObject();
-        }
-        out.writeEndArray();
+    /** Returns the fields of one configuration entry. */
+    public static Fields fields(DescribeConfigsResourceResult setting) {
+        String origin =
+                setting.synonyms().isEmpty() ? "" : setting.synonyms().get(0).name();
+        return Fields.of("key", setting.name())
+                .with("value", setting.value())
+                .with("source", SOURCES.getOrDefault(ConfigSource.forId(setting.configSource()), "other"))
+                .withNonEmpty("rule", RuleName.isFromRule(origin) ? origin.substring(0, origin.lastIndexOf(':')) : "")
+                .with("changeable", !setting.readOnly())
+                .withIf(setting.readOnly(), "readOnly", true)
+                .withIf(setting.isSensitive(), "secret", true)
+                .with("documentation", setting.documentation());
     }
 
     /** Returns the {@code settings} field of a request. */

@@ -9,6 +9,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
@@ -89,14 +90,11 @@ final class TopicChanges {
                         throw HttpError.preconditionFailed("topic " + created.name() + " already exists");
                     }
                     HttpError.check(created.errorCode(), created.errorMessage());
-                    return Response.json(HttpResponseStatus.CREATED, out -> {
-                                out.writeStartObject();
-                                out.writeStringField("name", created.name());
-                                out.writeStringField("id", created.topicId().toString());
-                                out.writeNumberField("partitions", created.numPartitions());
-                                out.writeNumberField("replicationFactor", created.replicationFactor());
-                                out.writeEndObject();
-                            })
+                    Fields fields = Fields.of("name", created.name())
+                            .with("id", created.topicId())
+                            .with("partitions", created.numPartitions())
+                            .with("replicationFactor", created.replicationFactor());
+                    return Response.json(HttpResponseStatus.CREATED, fields)
                             .with("location", call.request().prefix() + "/v1/topics/" + created.name());
                 });
     }

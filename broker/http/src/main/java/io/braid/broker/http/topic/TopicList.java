@@ -1,6 +1,5 @@
 package io.braid.broker.http.topic;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.DescribableTopics;
@@ -14,7 +13,7 @@ import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -62,12 +61,8 @@ final class TopicList {
                 image.topic(name).ifPresent(topics::add);
             }
         }
-        int searched = scanned;
-        return new ListPage<>(topics, more ? last : "").toResponse("topics", TopicList::write, out -> {
-            if (!search.isEmpty()) {
-                out.writeNumberField("scanned", searched);
-            }
-        });
+        return new ListPage<>(topics, more ? last : "")
+                .toResponse("topics", TopicList::fields, new Fields().withIf(!search.isEmpty(), "scanned", scanned));
     }
 
     /** Avoids a lookup for most names, because a search scans many. */
@@ -76,14 +71,10 @@ final class TopicList {
                 && image.topic(name).filter(TopicImage::internal).isPresent();
     }
 
-    private static void write(JsonGenerator out, TopicImage topic) throws IOException {
-        out.writeStringField("name", topic.name());
-        out.writeNumberField("partitions", topic.partitionCount());
-        if (topic.isView()) {
-            out.writeStringField("view", new ViewImage(topic).prefix());
-        }
-        if (topic.internal()) {
-            out.writeBooleanField("internal", true);
-        }
+    private static Fields fields(TopicImage topic) {
+        return Fields.of("name", topic.name())
+                .with("partitions", topic.partitionCount())
+                .with("view", topic.asView().map(ViewImage::prefix))
+                .withIf(topic.internal(), "internal", true);
     }
 }

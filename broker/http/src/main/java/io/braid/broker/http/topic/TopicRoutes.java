@@ -9,6 +9,7 @@ import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.TopicSum;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +50,7 @@ public final class TopicRoutes {
                 Route.patch("/v1/topics/{topic}", changes::alter),
                 Route.delete("/v1/topics/{topic}", changes::delete),
                 Route.delete(
-                        "/v1/topics/{topic}/records",
-                        call -> RecordDeletion.delete(cluster, call),
-                        "before",
-                        "partition"),
+                        "/v1/topics/{topic}/records", call -> TrimRoute.delete(cluster, call), "before", "partition"),
                 Route.get(
                         "/v1/topics/{topic}/partitions",
                         call -> PartitionList.page(cluster, call),
@@ -84,26 +82,17 @@ public final class TopicRoutes {
             TopicImage topic,
             List<DescribeConfigsResourceResult> settings,
             Optional<TopicSum> stored) {
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeStringField("name", topic.name());
-            out.writeStringField("id", topic.id().toString());
-            out.writeNumberField("partitions", topic.partitionCount());
-            out.writeNumberField(
-                    "replicationFactor",
-                    image.shardOf(topic, 0).settledReplicas().size());
-            if (topic.isView()) {
-                out.writeStringField("view", new ViewImage(topic).prefix());
-            }
-            if (topic.internal()) {
-                out.writeBooleanField("internal", true);
-            }
-            if (stored.isPresent() && topic.storesUserRecords()) {
-                out.writeNumberField("records", stored.get().records());
-                out.writeNumberField("bytes", stored.get().bytes());
-            }
-            Settings.write(out, settings);
-            out.writeEndObject();
-        });
+        Optional<TopicSum> shown = stored.filter(sum -> !topic.isView() && !topic.internal());
+        return Response.json(Fields.of("name", topic.name())
+                .with("id", topic.id())
+                .with("partitions", topic.partitionCount())
+                .with(
+                        "replicationFactor",
+                        image.shardOf(topic, 0).settledReplicas().size())
+                .with("view", topic.asView().map(ViewImage::prefix))
+                .withIf(topic.internal(), "internal", true)
+                .with("records", shown.map(TopicSum::records))
+                .with("bytes", shown.map(TopicSum::bytes))
+                .with("settings", settings.stream().map(Settings::fields)));
     }
 }

@@ -1,14 +1,18 @@
 package io.braid.broker.http.topic;
 
 import io.braid.broker.access.DescribableTopics;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
+import io.braid.broker.operations.TopicSums;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import java.util.ArrayList;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -75,9 +80,11 @@ final class TopicTree {
             }
             at = end;
         }
-        Optional<String> next = more ? Optional.of(levels.get(levels.size() - 1).text()) : Optional.empty();
+        String next = more ? levels.get(levels.size() - 1).text() : "";
         return stored(call.client(), image, prefix, separator, levels)
-                .thenApply(sums -> toResponse(image, levels, withLarge(call.client(), levels, sums), next));
+                .thenApply(sums -> withLarge(call.client(), levels, sums))
+                .thenApply(
+                        sums -> new ListPage<>(levels, next).toResponse("levels", level -> fields(image, level, sums)));
     }
 
     private static int indexAfter(List<String> names, String prefix) {
@@ -116,7 +123,7 @@ final class TopicTree {
     /** Returns the totals by level name. Omits a level if it has too many partitions or a broker does not respond. */
     private static CompletableFuture<Map<String, TopicSum>> stored(
             Client client, ClusterImage image, String prefix, String separator, List<Level> levels) {
-        Map<String, TopicSum> sums = new HashMap<>();
+        Map<String, TopicSum> sums = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> responses = new ArrayList<>();
         int from = 0;
         while (from < levels.size()) {
@@ -135,19 +142,13 @@ final class TopicTree {
             responses.add(StoredSums.byLevel(
                             client,
                             image,
-                            prefix,
-                            separator,
+                            new TopicSums(prefix, separator, true),
                             new PartitionCursor(levels.get(from).text(), 0),
                             new PartitionCursor(last.text() + (last.isTopic() ? '\0' : Character.MAX_VALUE), 0))
-                    .thenAccept(found -> {
-                        synchronized (sums) {
-                            sums.putAll(found);
-                        }
-                    }));
+                    .thenAccept(sums::putAll));
             from = to;
         }
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(done -> sums);
+        return Futures.all(responses).thenApply(done -> sums);
     }
 
     /** Adds the cached totals of levels with very many partitions. */
@@ -161,37 +162,15 @@ final class TopicTree {
         return all;
     }
 
-    private static Response toResponse(
-            ClusterImage image, List<Level> levels, Map<String, TopicSum> sums, Optional<String> next) {
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("levels");
-            for (Level level : levels) {
-                out.writeStartObject();
-                out.writeStringField(level.isTopic() ? "name" : "prefix", level.text());
-                TopicSum stored = sums.get(level.text());
-                if (level.topics() >= 0 || stored != null) {
-                    out.writeNumberField("topics", level.topics() >= 0 ? level.topics() : stored.topics());
-                }
-                Optional<ViewImage> view = image.topic(level.text())
-                        .filter(topic -> level.isTopic())
-                        .flatMap(TopicImage::asView);
-                if (view.isPresent()) {
-                    out.writeStringField("view", view.get().prefix());
-                }
-                if (level.partitions() >= 0 || stored != null) {
-                    out.writeNumberField(
-                            "partitions", level.partitions() >= 0 ? level.partitions() : stored.partitions());
-                }
-                if (stored != null) {
-                    out.writeNumberField("records", stored.records());
-                    out.writeNumberField("bytes", stored.bytes());
-                }
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            Paging.writeNext(out, next);
-            out.writeEndObject();
-        });
+    private static Fields fields(ClusterImage image, Level level, Map<String, TopicSum> sums) {
+        Optional<TopicSum> stored = Optional.ofNullable(sums.get(level.text()));
+        Optional<ViewImage> view =
+                image.topic(level.text()).filter(topic -> level.isTopic()).flatMap(TopicImage::asView);
+        return Fields.of(level.isTopic() ? "name" : "prefix", level.text())
+                .with("topics", level.topics() >= 0 ? level.topics() : stored.map(TopicSum::topics))
+                .with("view", view.map(ViewImage::prefix))
+                .with("partitions", level.partitions() >= 0 ? level.partitions() : stored.map(TopicSum::partitions))
+                .with("records", stored.map(TopicSum::records))
+                .with("bytes", stored.map(TopicSum::bytes));
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.broker.http.transaction;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
@@ -10,23 +9,20 @@ import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
-import io.braid.protocol.page.ListPageRequest;
-import io.braid.protocol.page.ListPageResponse;
-import io.braid.protocol.page.PageApis;
+import io.braid.broker.operations.Listings;
+import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
-import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -58,29 +54,21 @@ public final class TransactionRoutes {
     private static CompletableFuture<Response> list(Call call) {
         Paging paging = Paging.of(call.query());
         Substring search = Substring.of(call.query());
-        ListTransactionsRequestData filter =
-                new ListTransactionsRequestData().setStateFilters(call.query().flag("open") ? OPEN : List.of());
-        return call.client()
-                .request(
-                        new ListPageRequest(PageApis.TRANSACTIONS, paging.after(), filter),
-                        PageApis.VERSION,
-                        ListPageResponse.class)
+        List<String> states = call.query().flag("open") ? OPEN : List.of();
+        return new Listings(call.client())
+                .transactions(states, -1, paging.after())
                 .thenCompose(response -> {
-                    HttpError.check(response.error().code(), "");
                     ListPage<String> ids = new ListPage<>(
-                            ((ListTransactionsResponseData) response.response())
-                                    .transactionStates().stream()
-                                            .map(ListTransactionsResponseData.TransactionState::transactionalId)
-                                            .toList(),
+                            response.entries().stream()
+                                    .map(ListTransactionsResponseData.TransactionState::transactionalId)
+                                    .toList(),
                             response.next());
                     return ids.filter(search::occursIn)
                             .limit(paging.limit(), id -> id)
                             .lookUp(id -> id, id -> describe(call.client(), id)
-                                    .thenApply(found -> found.map(Summary::of)))
+                                    .thenApply(found -> found.map(TransactionRoutes::summary)))
                             .thenApply(page -> page.toResponse(
-                                    "transactions",
-                                    (out, summary) -> summary.write(out),
-                                    out -> ids.writeScanned(out, search, id -> id, page.next())));
+                                    "transactions", summary -> summary, ids.scanned(search, id -> id, page.next())));
                 });
     }
 
@@ -144,52 +132,23 @@ public final class TransactionRoutes {
     }
 
     private static Response toResponse(TransactionState state) {
-        return Response.json(out -> {
-            out.writeStartObject();
-            Summary.of(state).write(out);
-            out.writeArrayFieldStart("topics");
-            for (TopicData topic : state.topics()) {
-                int[] partitions = topic.partitions().stream()
-                        .mapToInt(Integer::intValue)
-                        .sorted()
-                        .toArray();
-                out.writeStartObject();
-                out.writeStringField("name", topic.topic());
-                out.writeFieldName("partitions");
-                out.writeArray(partitions, 0, partitions.length);
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        Stream<Fields> topics = state.topics().stream().map(topic -> Fields.of("name", topic.topic())
+                .with("partitions", topic.partitions().stream().sorted()));
+        return Response.json(summary(state).with("topics", topics));
     }
 
-    /** A transaction without the list of its partitions, which a page must not retain. */
-    private record Summary(
-            String id, String state, long producerId, int producerEpoch, int timeoutMs, long startMs, int partitions) {
-        static Summary of(TransactionState state) {
-            return new Summary(
-                    state.transactionalId(),
-                    state.transactionState(),
-                    state.producerId(),
-                    state.producerEpoch(),
-                    state.transactionTimeoutMs(),
-                    state.transactionStartTimeMs(),
-                    state.topics().stream()
-                            .mapToInt(topic -> topic.partitions().size())
-                            .sum());
-        }
-
-        void write(JsonGenerator out) throws IOException {
-            out.writeStringField("id", id);
-            out.writeStringField("state", state);
-            out.writeNumberField("producerId", producerId);
-            out.writeNumberField("producerEpoch", producerEpoch);
-            out.writeNumberField("timeoutMs", timeoutMs);
-            out.writeNumberField("partitions", partitions);
-            if (OPEN.contains(state) && startMs >= 0) {
-                out.writeNumberField("openMs", Math.max(0, System.currentTimeMillis() - startMs));
-            }
-        }
+    /** Omits the list of partitions, which a page must not retain. */
+    private static Fields summary(TransactionState state) {
+        int partitions = state.topics().stream()
+                .mapToInt(topic -> topic.partitions().size())
+                .sum();
+        boolean open = OPEN.contains(state.transactionState()) && state.transactionStartTimeMs() >= 0;
+        return Fields.of("id", state.transactionalId())
+                .with("state", state.transactionState())
+                .with("producerId", state.producerId())
+                .with("producerEpoch", state.producerEpoch())
+                .with("timeoutMs", state.transactionTimeoutMs())
+                .with("partitions", partitions)
+                .withIf(open, "openMs", Math.max(0, System.currentTimeMillis() - state.transactionStartTimeMs()));
     }
 }

@@ -7,25 +7,23 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.OffsetSpec;
 import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Deletes the records before a position, in one or all partitions of a topic. Stateless. */
-final class RecordDeletion {
-    private static final int VERSION = 2;
+final class TrimRoute {
     private static final int TIMEOUT_MS = 30_000;
 
-    private RecordDeletion() {}
+    private TrimRoute() {}
 
     static CompletableFuture<Response> delete(Cluster cluster, Call call) {
         cluster.authorize(call, AclOperation.DELETE, call.path("topic"));
@@ -54,7 +52,7 @@ final class RecordDeletion {
                 .thenCompose(passed ->
                         OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before))
                 .thenCompose(offsets ->
-                        call.client().request(request(topic.name(), offsets), VERSION, DeleteRecordsResponseData.class))
+                        new PartitionOperations(call.client()).deleteRecords(topic.name(), offsets, TIMEOUT_MS))
                 .thenApply(response -> toResponse(topic.name(), response));
     }
 
@@ -71,16 +69,9 @@ final class RecordDeletion {
         return IntStream.range(0, topic.partitionCount()).boxed().toList();
     }
 
-    private static DeleteRecordsRequestData request(String topic, Map<Integer, Long> offsets) {
-        DeleteRecordsTopic deletion = new DeleteRecordsTopic().setName(topic);
-        offsets.forEach((partition, offset) -> deletion.partitions()
-                .add(new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(offset)));
-        return new DeleteRecordsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(deletion));
-    }
-
-    private static Response toResponse(String topic, DeleteRecordsResponseData response) {
+    private static Response toResponse(String topic, List<DeleteRecordsPartitionResult> results) {
         Map<Integer, Long> starts = new TreeMap<>();
-        response.topics().forEach(one -> one.partitions().forEach(partition -> {
+        results.forEach(partition -> {
             Errors error = Errors.forCode(partition.errorCode());
             HttpError.check(
                     error.code(),
@@ -89,15 +80,7 @@ final class RecordDeletion {
                             : "cannot delete records from partition " + partition.partitionIndex() + " of " + topic
                                     + ": " + error.message());
             starts.put(partition.partitionIndex(), partition.lowWatermark());
-        }));
-        return Response.json(out -> {
-            out.writeStartObject();
-            out.writeObjectFieldStart("start");
-            for (Map.Entry<Integer, Long> start : starts.entrySet()) {
-                out.writeNumberField(Integer.toString(start.getKey()), start.getValue());
-            }
-            out.writeEndObject();
-            out.writeEndObject();
         });
+        return Response.json(Fields.of("start", starts));
     }
 }

@@ -1,8 +1,5 @@
-package io.braid.broker.http.group;
+package io.braid.broker.operations;
 
-import io.braid.broker.http.HttpLimits;
-import io.braid.broker.http.api.Client;
-import io.braid.broker.http.api.HttpError;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.GroupPartitionsResponse.Partition;
@@ -10,48 +7,46 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sums a group's lag over the pages of its coordinator, within a time limit. Immutable. */
-final class LagSum {
-    private static final int LIMIT_SECONDS = 20;
-
-    private final Client client;
-    private final String group;
-    private final boolean recent;
-    private final long deadlineNs;
-
-    /** @param recent whether to accept the coordinator's periodic measurements; such a caller polls, and gets less time */
-    LagSum(Client client, String group, boolean recent) {
-        this.client = client;
-        this.group = group;
-        this.recent = recent;
-        this.deadlineNs =
-                System.nanoTime() + TimeUnit.SECONDS.toNanos(recent ? HttpLimits.MAX_LOOKUP_SECONDS : LIMIT_SECONDS);
-    }
+/**
+ * Sums a group's lag over the pages of its coordinator.
+ *
+ * @param recent whether to accept the coordinator's periodic measurements
+ * @param expired returns true once no further page may be requested
+ */
+public record LagSum(GroupOperations group, boolean recent, BooleanSupplier expired) {
 
     /** Sums the lag in all topics that the caller may describe. */
-    CompletableFuture<GroupLag> total() {
+    public CompletableFuture<GroupLag> total() {
         return total(PartitionCursor.START);
     }
 
-    private CompletableFuture<GroupLag> total(PartitionCursor from) {
+    /** Sums the lag from a partition on. */
+    public CompletableFuture<GroupLag> total(PartitionCursor from) {
         return sum(from).thenCompose(page -> proceed(page.lag(), page.next().isStart(), () -> total(page.next())));
     }
 
     /** Sums the lag in a topic. Returns empty if the group has neither offsets nor assignments in it. */
-    CompletableFuture<Optional<GroupLag>> inTopic(String topic) {
+    public CompletableFuture<Optional<GroupLag>> inTopic(String topic) {
         PartitionCursor start = new PartitionCursor(topic, 0);
-        return partitions(client, group, start).thenCompose(page -> {
-            if (page.error() == Errors.GROUP_ID_NOT_FOUND || page.error() == Errors.GROUP_AUTHORIZATION_FAILED) {
-                return CompletableFuture.completedFuture(Optional.empty());
-            }
-            return checked(page).next().topic().equals(topic)
-                    ? restOfTopic(start).thenApply(Optional::of)
-                    : CompletableFuture.completedFuture(lagIn(page, topic).map(lag -> new GroupLag(lag, true)));
-        });
+        ApiMessage request = new GroupPartitionsRequest(group.group(), start, false);
+        return group.sender()
+                .request(request, PageApis.VERSION, GroupPartitionsResponse.class)
+                .thenCompose(page -> {
+                    if (page.error() == Errors.GROUP_ID_NOT_FOUND
+                            || page.error() == Errors.GROUP_AUTHORIZATION_FAILED) {
+                        return CompletableFuture.completedFuture(Optional.empty());
+                    }
+                    page.error().maybeThrow();
+                    return page.next().topic().equals(topic)
+                            ? restOfTopic(start).thenApply(Optional::of)
+                            : CompletableFuture.completedFuture(
+                                    lagIn(page, topic).map(lag -> new GroupLag(lag, true)));
+                });
     }
 
     private CompletableFuture<GroupLag> restOfTopic(PartitionCursor from) {
@@ -66,8 +61,7 @@ final class LagSum {
 
     /** Lists the last partitions of a topic, because the sum of their page may include the next topics. */
     private CompletableFuture<GroupLag> endOfTopic(PartitionCursor from) {
-        return partitions(client, group, from)
-                .thenApply(LagSum::checked)
+        return group.partitions(from)
                 .thenCompose(page -> proceed(
                         lagIn(page, from.topic()).orElse(0L),
                         !page.next().topic().equals(from.topic()),
@@ -76,7 +70,7 @@ final class LagSum {
 
     private CompletableFuture<GroupLag> proceed(
             long lag, boolean complete, Supplier<CompletableFuture<GroupLag>> rest) {
-        return complete || System.nanoTime() - deadlineNs >= 0
+        return complete || expired.getAsBoolean()
                 ? CompletableFuture.completedFuture(new GroupLag(lag, complete))
                 : rest.get().thenApply(more -> more.plus(lag));
     }
@@ -89,19 +83,7 @@ final class LagSum {
     }
 
     private CompletableFuture<GroupPartitionsResponse> sum(PartitionCursor from) {
-        return send(client, GroupPartitionsRequest.sum(group, from, recent)).thenApply(LagSum::checked);
-    }
-
-    static GroupPartitionsResponse checked(GroupPartitionsResponse page) {
-        HttpError.check(page.error().code(), "");
-        return page;
-    }
-
-    static CompletableFuture<GroupPartitionsResponse> partitions(Client client, String group, PartitionCursor from) {
-        return send(client, new GroupPartitionsRequest(group, from, false));
-    }
-
-    private static CompletableFuture<GroupPartitionsResponse> send(Client client, GroupPartitionsRequest request) {
-        return client.request(request, PageApis.VERSION, GroupPartitionsResponse.class);
+        return group.sender()
+                .page(GroupPartitionsRequest.sum(group.group(), from, recent), GroupPartitionsResponse.class);
     }
 }
