@@ -11,6 +11,7 @@
   <description>Decodes Avro, Protobuf and JSON Schema records through a schema registry</description>
 
   <dependencies>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- The JVM loads each format's library when the first schema of that format arrives. -->

@@ -2,23 +2,22 @@ package io.braid.broker;
 
 import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.archive.point.PointPins;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.store.MeteredStore;
-import io.braid.protocol.runtime.NodeRuntime;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -32,20 +31,20 @@ final class ArchiveRole implements AutoCloseable {
     private final Optional<MeteredStore> store;
     private final Optional<FencedStore> fenced;
     private final RemoteStorage storage;
-    private final ScheduledExecutorService claims =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("braid-store-claims", true));
-    private volatile MetadataSource metadata;
+    private final ScheduledExecutorService claims;
     private volatile Path scratch;
     private volatile String clusterId = "";
 
-    ArchiveRole(NodeConfig config, NodePlatform platform) {
+    ArchiveRole(NodeConfig config, NodePlatform platform, MetadataSource metadata) {
+        this.claims = platform.runtime().scheduler("braid-store-claims");
         RemoteStorageSettings settings = config.remoteStorage();
         this.store = settings.url()
                 .filter(url -> config.node().isBroker())
                 .map(url ->
-                        new MeteredStore(NodeRuntime.SYSTEM, platform.stores().apply(settings)));
-        LongSupplier monotonicMs = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+                        new MeteredStore(platform.runtime(), platform.stores().apply(settings)));
+        LongSupplier monotonicMs = platform.runtime()::monotonicMs;
         this.fenced = store.map(metered -> new FencedStore(
+                platform.runtime(),
                 metered,
                 settings.url().orElseThrow().toString(),
                 config.node().nodeId(),
@@ -53,7 +52,7 @@ final class ArchiveRole implements AutoCloseable {
                 settings.deleteGraceMs(),
                 monotonicMs));
         this.storage = new RemoteStorage(
-                NodeRuntime.SYSTEM,
+                platform.runtime(),
                 fenced.orElse(null),
                 logSettings(settings, config.values()),
                 () -> scratch,
@@ -89,18 +88,6 @@ final class ArchiveRole implements AutoCloseable {
         return fenced;
     }
 
-    /** Must be called before any shard or backup uses the store. */
-    void connect(MetadataSource source) {
-        metadata = source;
-    }
-
-    /** Starts renewing the broker's claim on the store. */
-    void startClaims() {
-        fenced.ifPresent(one -> {
-            var unused = claims.scheduleWithFixedDelay(one::maintain, 0, CLAIM_TICK_MS, TimeUnit.MILLISECONDS);
-        });
-    }
-
     RemoteStorage storage() {
         return storage;
     }
@@ -122,12 +109,24 @@ final class ArchiveRole implements AutoCloseable {
                 .orElse("");
     }
 
-    /** Must see an image before the shards do. */
-    void onImage(ClusterImage image) {
-        clusterId = image.clusterId();
-        if (image.metadataVersion() >= MetadataVersion.ARCHIVE) {
-            storage.allowArchives();
-        }
+    /** Returns the component that enables archives, and renews the broker's claim on the store. */
+    Component component() {
+        return new Component() {
+            @Override
+            public void beforeImage(ClusterImage image) {
+                clusterId = image.clusterId();
+                if (image.metadataVersion() >= MetadataVersion.ARCHIVE) {
+                    storage.allowArchives();
+                }
+            }
+
+            @Override
+            public void schedule(Scheduler scheduler) {
+                fenced.ifPresent(one -> {
+                    var unused = claims.scheduleWithFixedDelay(one::maintain, 0, CLAIM_TICK_MS, TimeUnit.MILLISECONDS);
+                });
+            }
+        };
     }
 
     @Override

@@ -6,6 +6,7 @@ import static io.braid.broker.operator.ShardStorage.sum;
 import io.braid.broker.archive.backup.BackupStatus;
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.status.LocalStorage;
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.ArchiveMetrics;
 import io.braid.broker.operator.ShardStorage;
@@ -19,19 +20,25 @@ import io.braid.log.store.StoreOperation;
 import java.util.List;
 
 /** Connects the object store, the shards' archives and the backups to the node's metrics. Thread-safe. */
-final class ArchiveSampler {
+final class ArchiveSampler implements Component {
     private static final long INTERVAL_MS = 2000;
 
     private final LocalStorage local;
+    private final MeteredStore store;
+    private final BlockCache cache;
     private final ArchiveMetrics metrics;
-    private final long startedMs = System.currentTimeMillis();
+    private final long startedMs;
 
-    ArchiveSampler(LocalStorage local, ArchiveMetrics metrics) {
+    ArchiveSampler(LocalStorage local, MeteredStore store, BlockCache cache, ArchiveMetrics metrics) {
         this.local = local;
+        this.store = store;
+        this.cache = cache;
         this.metrics = metrics;
+        this.startedMs = local.metadata().runtime().wallMs();
     }
 
-    void start(MeteredStore store, BlockCache cache, Scheduler scheduler) {
+    @Override
+    public void monitor(Scheduler scheduler) {
         for (StoreOperation operation : StoreOperation.values()) {
             metrics.watchRequests(
                     operation,
@@ -81,6 +88,6 @@ final class ArchiveSampler {
                         max(led, ShardStorage::overdueMs)),
                 sum(replicas, ShardStorage::localBytes),
                 sum(replicas, one -> one.failure().isEmpty() ? 0 : 1),
-                backup.scheduling() ? Math.max(0, System.currentTimeMillis() - backupMs) : 0);
+                backup.scheduling() ? Math.max(0, local.metadata().runtime().wallMs() - backupMs) : 0);
     }
 }

@@ -9,6 +9,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.log.LogDirectory;
@@ -24,11 +25,7 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
 import io.braid.quorum.SocketControllerChannel;
-import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
@@ -44,7 +41,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,6 +67,7 @@ public final class BraidNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final NodePlatform platform;
+    private final NodeRuntime runtime;
     private final StateBudget stateBudget = new StateBudget(0);
     private final LogFormats formats = LogFormats.compatible();
     private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
@@ -85,6 +82,7 @@ public final class BraidNode implements AutoCloseable {
     private BraidNode(NodeConfig config, NodePlatform platform) {
         this.config = config.on(platform.files());
         this.platform = platform;
+        this.runtime = platform.runtime();
     }
 
     /**
@@ -150,7 +148,7 @@ public final class BraidNode implements AutoCloseable {
                         .map(p -> p.toAbsolutePath().normalize().toString())
                         .collect(Collectors.joining(",")))
                 .append(" ms=")
-                .append(System.currentTimeMillis() - startedMs)
+                .append(runtime.wallMs() - startedMs)
                 .toString();
     }
 
@@ -193,7 +191,7 @@ public final class BraidNode implements AutoCloseable {
     @Override
     public void close() {
         try {
-            Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
+            Uninterrupted.call(runtime, () -> {
                 closeAll();
                 return null;
             });
@@ -224,21 +222,23 @@ public final class BraidNode implements AutoCloseable {
 
     private void run() throws NodeStartException, LogDirectoryException, IOException, InterruptedException {
         StartChecks.beforeStart(config);
-        NodeSecurity security = NodeSecurity.of(config, opened(new CertificateFiles(CertificateFiles.INTERVAL)));
-        NodeMetrics metrics = opened(new NodeMetrics());
-        archive = opened(new ArchiveRole(config, platform));
-        Map<Path, LogDirectory> directories = Uninterrupted.call(NodeRuntime.SYSTEM, () -> openDirectories(metrics));
+        NodeSecurity security =
+                NodeSecurity.of(config, opened(new CertificateFiles(runtime, CertificateFiles.INTERVAL)));
+        NodeMetrics metrics = opened(new NodeMetrics(runtime));
+        HeapShares heap = new HeapShares(config.values(), Runtime.getRuntime().maxMemory());
+        SessionMetadata metadata =
+                new SessionMetadata(runtime, metrics.commands(), () -> heap.limit(HeapShares.Kind.METADATA));
+        archive = opened(new ArchiveRole(config, platform, metadata));
+        Map<Path, LogDirectory> directories = Uninterrupted.call(runtime, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
         for (Path path : directories.keySet()) {
             metas.add(Uninterrupted.call(
-                    NodeRuntime.SYSTEM,
-                    () -> MetaProperties.open(path, config.node().nodeId())));
+                    runtime, () -> MetaProperties.open(path, config.node().nodeId())));
         }
         archive.onDirectoriesOpened(directories.keySet().iterator().next(), metas);
-        ListenerPorts ports = opened(ListenerPorts.reserve(config));
+        ListenerPorts ports = opened(ListenerPorts.reserve(runtime, config));
         EventLoopGroup group = eventLoops(metrics);
         admin = opened(startAdmin(config.listeners().admin(), metrics, security));
-        HeapShares heap = new HeapShares(config.values(), Runtime.getRuntime().maxMemory());
         // Created before the broker, so that it is closed only after the broker has left the cluster.
         EventLoopGroup controllerLoops = controllerLoops();
         if (config.node().isController()) {
@@ -250,6 +250,7 @@ public final class BraidNode implements AutoCloseable {
             }
             OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
+                    runtime,
                     config,
                     platform,
                     heap,
@@ -265,19 +266,20 @@ public final class BraidNode implements AutoCloseable {
         }
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(
-                    NodeRuntime.SYSTEM,
-                    () -> new BrokerRole(
-                            config,
+                    runtime,
+                    () -> new BrokerRole(new NodeResources(
                             platform,
+                            config,
                             heap,
                             security,
-                            directories,
+                            metrics,
+                            metadata,
+                            new LogDirectories(config.log().directories(), directories),
                             logConfig(),
                             archive,
                             ports.clients(),
                             group,
-                            metrics,
-                            this::quorumInfo)));
+                            this::onFatal))));
             register(
                     directories.values(),
                     metas.get(0),
@@ -297,6 +299,7 @@ public final class BraidNode implements AutoCloseable {
     private AdminServer startAdmin(HostPort address, NodeMetrics metrics, NodeSecurity security) throws IOException {
         try {
             return AdminServer.start(
+                    runtime,
                     address.toBind(),
                     metrics::scrape,
                     security.metrics(),
@@ -325,8 +328,7 @@ public final class BraidNode implements AutoCloseable {
                 channels(connector, controllerLoops, options),
                 connector,
                 meta.clusterId().orElse(""),
-                clean ? meta.brokerEpoch() : -1,
-                this::onFatal);
+                clean ? meta.brokerEpoch() : -1);
     }
 
     private void serveBroker(List<MetaProperties> metas) throws NodeStartException, IOException, InterruptedException {
@@ -338,7 +340,7 @@ public final class BraidNode implements AutoCloseable {
                         + ", but the controllers (controller.quorum.voters) belong to cluster " + broker.clusterId()
                         + "; correct one of the two settings");
             }
-            Uninterrupted.call(NodeRuntime.SYSTEM, () -> {
+            Uninterrupted.call(runtime, () -> {
                 meta.save(broker.clusterId(), broker.brokerEpoch());
                 return null;
             });
@@ -361,7 +363,7 @@ public final class BraidNode implements AutoCloseable {
                 usable.put(
                         path,
                         opened(LogDirectory.open(
-                                path, logConfig(), events, SegmentStore.LOCAL, platform.runtime(), platform.disk())));
+                                path, logConfig(), events, SegmentStore.LOCAL, runtime, platform.disk())));
             } catch (LogDirectoryException e) {
                 if (!(e.getCause() instanceof IOException)) {
                     throw e; // not a disk failure: the directory is in use or has another format version
@@ -438,8 +440,7 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private EventLoopGroup loops(int threads, String name) {
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        EventLoopGroup group = runtime.eventLoops(name, threads);
         toClose.push(() -> group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3000));
         return group;
     }
@@ -452,10 +453,6 @@ public final class BraidNode implements AutoCloseable {
         metrics.gauges().bind(NodeGauges.Level.QUORUM_COMMIT_INDEX, () -> controller
                 .info()
                 .commitIndex());
-    }
-
-    private CompletableFuture<QuorumInfo> quorumInfo() {
-        return broker.quorum();
     }
 
     private Optional<String> notReady() {

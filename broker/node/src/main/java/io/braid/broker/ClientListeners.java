@@ -1,5 +1,10 @@
 package io.braid.broker;
 
+import io.braid.broker.admin.ListingQueue;
+import io.braid.broker.admin.ResponseLimits;
+import io.braid.broker.audit.ChangeAudit;
+import io.braid.broker.authentication.Passwords;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
@@ -7,13 +12,15 @@ import io.braid.broker.gateway.Gateway;
 import io.braid.broker.gateway.RemoteClients;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
-import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.metrics.NodeGauges;
-import io.braid.broker.metrics.NodeMetrics;
-import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.queue.session.ShareFetchHandler;
+import io.braid.broker.quota.ClientThrottle;
+import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolServer;
+import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.network.SocketOptions;
@@ -30,48 +37,59 @@ import java.util.Set;
  * The broker's client listeners, and the gateway that serves the gateway listeners and the REST API. Requests wait until
  * {@link #open} is called. Owned by the thread that starts and stops the node.
  */
-final class ClientListeners implements AutoCloseable {
-    private final NodeConfig config;
-    private final MetadataSource metadata;
-    private final NodeHandlers handlers;
-    private final NodeMetrics metrics;
-    private final DirectMemory memory;
+final class ClientListeners implements Component {
+    private final BrokerContext node;
+    private final DataRole data;
+    private final ShareFetchHandler shares;
+    private final Passwords passwords;
     private final StartGate gate = new StartGate();
     private final InFlightBytes inFlight;
     private final ClientConnections connections;
     private final List<ProtocolServer> servers = new ArrayList<>();
-    private Gateway gateway; // null until the listeners are bound
+    private Optional<HttpApi> http = Optional.empty();
 
-    ClientListeners(
-            NodeConfig config,
-            MetadataSource metadata,
-            NodeHandlers handlers,
-            NodeMetrics metrics,
-            DirectMemory memory) {
-        this.config = config;
-        this.metadata = metadata;
-        this.handlers = handlers;
-        this.metrics = metrics;
-        this.memory = memory;
-        this.inFlight = new InFlightBytes(memory.requestBytes());
-        this.connections = new ClientConnections(config.values(), handlers.background());
-        connections.quota().admit(handlers.quotas()::admits);
+    // Null until the listeners are bound.
+    private Gateway gateway;
+    private RequestHandler chain;
+
+    ClientListeners(BrokerContext node, DataRole data, ShareFetchHandler shares, Passwords passwords) {
+        this.node = node;
+        this.data = data;
+        this.shares = shares;
+        this.passwords = passwords;
+        this.inFlight = new InFlightBytes(node.memory().requestBytes());
+        this.connections = new ClientConnections(node.values(), node.pools().background());
+        connections.quota().admit(data.quotas()::admits);
     }
 
-    /** Registers the handler for client requests that the gateways of other brokers forward to this broker. */
-    void addTo(PeerHandlers peerHandlers) {
-        new RemoteClients(config.node().nodeId(), metadata, handlers.table(), gate, inFlight, handlers::endFetchWait)
-                .addTo(peerHandlers);
+    /** Returns the handler for client requests that the gateways of other brokers forward to this broker. */
+    RemoteClients remoteClients(HandlerTable table) {
+        return new RemoteClients(node.id(), node.metadata(), table, gate, inFlight, this::endFetchWait);
+    }
+
+    /** Makes a client's waiting fetch respond immediately. Call on the event loop of its connection. */
+    private void endFetchWait(ConnectionState client) {
+        data.endWait(client);
+        shares.endWait(client);
     }
 
     /** Starts to accept connections on the reserved ports, one for each entry of {@code listeners}. */
-    void bind(List<ReservedPort> ports, NodeSecurity security, EventLoopGroup group) throws IOException {
-        gateway = createGateway(security);
-        HandlerTable table = handlers.table();
-        Set<String> gateways = GatewayView.of(config).listeners();
-        NodeConfig.Network network = config.network();
+    void bind(HandlerTable table, List<ReservedPort> ports, NodeSecurity security, EventLoopGroup group)
+            throws IOException {
+        gateway = createGateway(table, security);
+        ResponseLimits responses =
+                new ResponseLimits(node.runtime(), node.clients().responses(), table);
+        ClientThrottle throttle = new ClientThrottle(
+                table,
+                node.metadata()::image,
+                node.authorizer(),
+                data.quotas(),
+                node.memory().requestBytes());
+        chain = responses.before(ListingQueue.before(new ChangeAudit(throttle)));
+        Set<String> gateways = GatewayView.of(node.config()).listeners();
+        NodeConfig.Network network = node.config().network();
         for (int i = 0; i < ports.size(); i++) {
-            Listener listener = config.listeners().clients().get(i);
+            Listener listener = node.config().listeners().clients().get(i);
             ReservedPort port = ports.get(i);
             ServerConfig defaults =
                     ServerConfig.of(listener.name(), listener.address().host(), port.port());
@@ -88,52 +106,58 @@ final class ClientListeners implements AutoCloseable {
                             (int) Math.min(Integer.MAX_VALUE, network.maxConnectionResponseBytes()),
                             inFlight)
                     .withSecurity(security.clients().get(i))
-                    .withBudgets(handlers.clients().connections());
+                    .withBudgets(node.clients().connections());
             Optional<Gateway> forwarding = Optional.of(gateway).filter(any -> gateways.contains(listener.name()));
             ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
                     server,
                     new SocketOptions(network.backlog(), network.sendBufferBytes(), network.receiveBufferBytes()),
                     forwarding.map(Gateway::catalog).orElse(table.catalog()),
                     group,
-                    forwarding.map(handlers.responses()::before).orElse(gate),
-                    metrics.requests()));
+                    forwarding.map(responses::before).orElse(gate),
+                    node.metrics().requests()));
             servers.add(bound);
             if (server.security().tls().isPresent()) {
-                metrics.gauges().bind(NodeGauges.Labeled.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
+                node.metrics()
+                        .gauges()
+                        .bind(NodeGauges.Labeled.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
             }
         }
-        metrics.gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
+        node.metrics().gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
     }
 
-    private Gateway createGateway(NodeSecurity security) {
+    private Gateway createGateway(HandlerTable table, NodeSecurity security) {
         Gateway created = new Gateway(
-                config.node().nodeId(),
-                metadata,
-                handlers.table(),
+                node.id(),
+                node.metadata(),
+                table,
                 gate,
-                handlers::endFetchWait,
-                handlers.queues().shares(),
-                security.cluster().options().withMemory(new LargeFrames(memory.fetchBytes())),
+                this::endFetchWait,
+                shares,
+                security.cluster()
+                        .options()
+                        .withMemory(new LargeFrames(node.memory().fetchBytes())),
                 new Gateway.Settings(
-                        config.values().get(GatewayKeys.HOLD_MS),
-                        config.values().get(GatewayKeys.HOLD_MAX_BYTES),
-                        handlers.clients().sessionHeap(),
-                        handlers.sessionRejections()));
-        metrics.gauges().bind(NodeGauges.Labeled.PURGATORY, "gateway", created::heldRequests);
-        metrics.gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, created::heldBytes);
+                        node.values().get(GatewayKeys.HOLD_MS),
+                        node.values().get(GatewayKeys.HOLD_MAX_BYTES),
+                        node.clients().sessionHeap(),
+                        data.fetch().rejections()));
+        node.metrics().gauges().bind(NodeGauges.Labeled.PURGATORY, "gateway", created::heldRequests);
+        node.metrics().gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, created::heldBytes);
         return created;
     }
 
     void open() {
-        gate.open(handlers.clientHandler());
+        gate.open(chain);
     }
 
     ClientConnections connections() {
         return connections;
     }
 
-    Gateway gateway() {
-        return gateway;
+    /** Opens the REST API, once the listeners are bound. */
+    HttpApi openHttp() {
+        http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway));
+        return http.get();
     }
 
     List<InetSocketAddress> addresses() {
@@ -142,6 +166,7 @@ final class ClientListeners implements AutoCloseable {
 
     @Override
     public void close() {
+        http.ifPresent(HttpApi::close);
         servers.forEach(ProtocolServer::close);
         if (gateway != null) {
             gateway.close();

@@ -20,6 +20,8 @@ final class ClusterGauges {
     }
 
     void bind(NodeGauges gauges) {
+        gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> images.get().version());
+        gauges.bind(NodeGauges.Level.TOPICS, () -> images.get().topicCount());
         bind(gauges, NodeGauges.Level.CLUSTER_BROKERS, ClusterHealth::brokers);
         bind(gauges, NodeGauges.Level.CLUSTER_BROKERS_FENCED, ClusterHealth::fenced);
         bind(gauges, NodeGauges.Level.CLUSTER_SHARDS, ClusterHealth::shards);

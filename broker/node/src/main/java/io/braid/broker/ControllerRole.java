@@ -11,6 +11,7 @@ import io.braid.controller.NewTopicDefaults;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BalancerActivity;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConfig;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.common.Uuid;
 
 /** The controller in this process: a voter of the metadata quorum and its listener for brokers. Thread-safe. */
 final class ControllerRole implements AutoCloseable {
@@ -56,6 +56,7 @@ final class ControllerRole implements AutoCloseable {
      * @param group the listener's event loops, which are separate from those for clients
      */
     static ControllerRole start(
+            NodeRuntime runtime,
             NodeConfig config,
             NodePlatform platform,
             HeapShares heap,
@@ -67,12 +68,12 @@ final class ControllerRole implements AutoCloseable {
             throws IOException, InterruptedException {
         HostPort at = config.listeners().controller();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        ControllerTools tools = new ControllerTools(config);
+        ControllerTools tools = new ControllerTools(runtime, config);
         QuorumController controller = QuorumController.start(
                 new QuorumController.Settings(
                         raft(config, directory, tls.raft()),
                         tls.controllers().secured(ServerConfig.of("CONTROLLER", at.host(), at.port())),
-                        service(config, heap),
+                        service(runtime, config, heap),
                         Duration.ofSeconds(READY_TIMEOUT_S),
                         tls.controllers().options(),
                         seeds(config.quorum()),
@@ -143,7 +144,7 @@ final class ControllerRole implements AutoCloseable {
                         .toList();
     }
 
-    private static ControllerConfig service(NodeConfig config, HeapShares heap) {
+    private static ControllerConfig service(NodeRuntime runtime, NodeConfig config, HeapShares heap) {
         NodeConfig.Quorum quorum = config.quorum();
         LivenessConfig defaults = LivenessConfig.DEFAULT;
         return new ControllerConfig(
@@ -157,7 +158,7 @@ final class ControllerRole implements AutoCloseable {
                         ? List.of()
                         : quorum.voters().stream().map(ControllerRole::named).toList(),
                 newTopics(config),
-                Optional.of(Uuid.randomUuid().toString()),
+                Optional.of(runtime.randomUuid().toString()),
                 () -> heap.limit(HeapShares.Kind.METADATA),
                 image -> BalancerKeys.settings(config.values(), image));
     }

@@ -34,12 +34,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * anyone who can connect to this listener can already submit every command. Thread-safe.
  */
 final class ControllerTools implements MetadataSource {
+    private final NodeRuntime runtime;
     private final NodeConfig config;
     private volatile ControllerChannel channel;
     /** Null until the controller has started. */
     private volatile QuorumController controller;
 
-    ControllerTools(NodeConfig config) {
+    ControllerTools(NodeRuntime runtime, NodeConfig config) {
+        this.runtime = runtime;
         this.config = config;
     }
 
@@ -54,7 +56,7 @@ final class ControllerTools implements MetadataSource {
                                 .node()
                                 .info()
                                 .leaderId()))
-                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(this::quorum, System::currentTimeMillis))
+                .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(this::quorum, runtime::wallMs))
                 .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(this))
                 .kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(this));
         new VoterChanges(this, change -> send(change, AlterQuorumResponse.class)).addTo(builder);
@@ -82,7 +84,7 @@ final class ControllerTools implements MetadataSource {
 
     @Override
     public NodeRuntime runtime() {
-        return NodeRuntime.SYSTEM;
+        return runtime;
     }
 
     @Override

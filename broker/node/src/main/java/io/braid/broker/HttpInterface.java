@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.authentication.Passwords;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
@@ -10,7 +11,6 @@ import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SchemaRegistryKeys;
 import io.braid.broker.config.SslKeys;
 import io.braid.broker.gateway.Gateway;
-import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.access.AclRoutes;
 import io.braid.broker.http.access.QuotaRoutes;
@@ -35,7 +35,6 @@ import io.braid.broker.http.transaction.TransactionRoutes;
 import io.braid.broker.metrics.TrafficHistory;
 import io.braid.broker.schema.RegistryConfig;
 import io.braid.broker.schema.SchemaRegistry;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -44,10 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -58,35 +54,36 @@ final class HttpInterface {
     private HttpInterface() {}
 
     static HttpApi open(
-            NodeConfig config,
-            MetadataSource metadata,
-            NodeHandlers handlers,
-            TrafficHistory history,
-            Gateway gateway) {
-        Cluster cluster = new Cluster(config.node().nodeId(), metadata, handlers.auditedAuthorizer());
+            BrokerContext node, Supplier<Map<String, Long>> storedBytes, Passwords passwords, Gateway gateway) {
+        NodeConfig config = node.config();
+        Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
         return new HttpApi(
+                node.runtime(),
                 new Router(routes(
                         cluster,
-                        history,
+                        node.metrics().history(),
                         AccessConfig.of(config.values()).enabled(),
-                        handlers.stored()::stored,
-                        registry(config.values()))),
+                        storedBytes,
+                        registry(node))),
                 gateway,
-                threads(),
+                node.runtime().pool("braid-http-%d", THREADS, 30, new LinkedBlockingQueue<>()),
                 names(config),
-                login(config, handlers),
-                handlers.auditedAuthorizer(),
+                login(config, passwords),
+                node.authorizer(),
                 memoryBytes(config),
-                handlers.clients().messages());
+                node.clients().messages());
     }
 
-    private static Optional<SchemaRegistry> registry(ConfigValues values) {
+    private static Optional<SchemaRegistry> registry(BrokerContext node) {
+        ConfigValues values = node.values();
         return Optional.of(values.get(SchemaRegistryKeys.URL))
                 .filter(urls -> !urls.isEmpty())
-                .map(urls -> new SchemaRegistry(new RegistryConfig(
-                        urls,
-                        values.get(SchemaRegistryKeys.USER_INFO),
-                        Duration.ofMillis(values.get(SchemaRegistryKeys.TIMEOUT_MS)))));
+                .map(urls -> new SchemaRegistry(
+                        node.runtime(),
+                        new RegistryConfig(
+                                urls,
+                                values.get(SchemaRegistryKeys.USER_INFO),
+                                Duration.ofMillis(values.get(SchemaRegistryKeys.TIMEOUT_MS)))));
     }
 
     private static long memoryBytes(NodeConfig config) {
@@ -136,7 +133,7 @@ final class HttpInterface {
     }
 
     /** Requires authentication for HTTP if the Kafka protocol requires it. */
-    private static HttpAuthenticator login(NodeConfig config, NodeHandlers handlers) {
+    private static HttpAuthenticator login(NodeConfig config, Passwords passwords) {
         boolean secured = AccessConfig.of(config.values()).enabled();
         boolean openToOthers = false;
         for (Listener listener : config.listeners().clients()) {
@@ -145,7 +142,7 @@ final class HttpInterface {
                     || (settings.hasTls() && settings.get(SslKeys.CLIENT_AUTH).equals("required"));
             openToOthers |= !isLoopback(listener.address().host());
         }
-        return new HttpAuthenticator(secured, openToOthers, handlers.passwords()::check);
+        return new HttpAuthenticator(secured, openToOthers, passwords::check);
     }
 
     private static boolean isLoopback(String host) {
@@ -163,17 +160,5 @@ final class HttpInterface {
                 .filter(host -> !host.isEmpty())
                 .distinct()
                 .toList();
-    }
-
-    private static ExecutorService threads() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("braid-http", true));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 }

@@ -1,9 +1,11 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.shard.Shards;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,10 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,13 +23,7 @@ import org.slf4j.LoggerFactory;
  * Applies each new metadata image to the shards in order. Uses a dedicated thread, because opening a log may block on
  * disk.
  */
-final class ImageFollower implements AutoCloseable {
-    /**
-     * Notified on the image thread after the shards have applied an image. The changes are empty for the first image.
-     */
-    interface Listener {
-        void applied(ClusterImage image, Optional<ImageChanges> changes);
-    }
+final class ImageFollower implements Component {
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
 
@@ -37,37 +31,28 @@ final class ImageFollower implements AutoCloseable {
     private static final int DELETIONS_PER_STEP = 20_000;
 
     private final Shards shards;
-    private final Consumer<ClusterImage> first;
-    private final Listener listener;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(runnable -> {
-        Thread t = new Thread(runnable, "braid-image");
-        t.setDaemon(true);
-        return t;
-    });
+    private final Lifecycle components;
+    private final ExecutorService thread;
 
-    /**
-     * @param first receives each image before the shards do, on the same thread
-     * @param listener receives each image after the shards
-     */
-    ImageFollower(Shards shards, Consumer<ClusterImage> first, Listener listener) {
+    ImageFollower(NodeRuntime runtime, Shards shards, Lifecycle components) {
         this.shards = shards;
-        this.first = first;
-        this.listener = listener;
+        this.components = components;
+        this.thread = runtime.pool("braid-image", 1);
     }
 
     /** Applies a complete image after the shards have recovered, and waits until it has taken effect. */
     void applyFull(ClusterImage image) throws InterruptedException {
         thread.execute(() -> {
-            first.accept(image);
+            components.beforeImage(image);
             shards.apply(image);
-            listener.applied(image, Optional.empty());
+            components.onImage(image, Optional.empty());
         });
         drain();
     }
 
     void follow(ClusterImage before, ClusterImage after) {
         onThread(() -> {
-            first.accept(after);
+            components.beforeImage(after);
             ImageChanges changes = after.changesSince(before);
             // A broker's incarnation and ISR eligibility affect every shard that has a replica on it.
             if (!changes.shardsChanged().isEmpty()
@@ -77,7 +62,7 @@ final class ImageFollower implements AutoCloseable {
             }
             deleteTopics(changes.topicsDeleted());
             changes.topicsChanged().forEach(topic -> onMoves(before, topic));
-            listener.applied(after, Optional.of(changes));
+            components.onImage(after, Optional.of(changes));
         });
     }
 

@@ -1,10 +1,10 @@
 package io.braid.broker;
 
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -16,11 +16,13 @@ final class ImageWaiters {
 
     private record Waiter(Predicate<ClusterImage> condition, CompletableFuture<Boolean> met) {}
 
+    private final NodeRuntime runtime;
     private final Supplier<ClusterImage> newest;
     private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    ImageWaiters(Supplier<ClusterImage> newest) {
+    ImageWaiters(NodeRuntime runtime, Supplier<ClusterImage> newest) {
+        this.runtime = runtime;
         this.newest = newest;
     }
 
@@ -34,8 +36,7 @@ final class ImageWaiters {
         Waiter waiter = new Waiter(condition, new CompletableFuture<>());
         count.incrementAndGet();
         waiting.add(waiter);
-        CompletableFuture<Boolean> result = waiter.met()
-                .completeOnTimeout(false, maxMs, TimeUnit.MILLISECONDS)
+        CompletableFuture<Boolean> result = runtime.completeOnTimeout(waiter.met(), false, maxMs)
                 .whenComplete((met, failure) -> {
                     waiting.remove(waiter);
                     count.decrementAndGet();

@@ -8,6 +8,7 @@ import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.ViewedLog;
 import io.braid.image.ClusterImage;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
@@ -52,24 +52,15 @@ final class LedHighWatermarks implements HighWatermarks {
      * Measures views. Its thread exits when idle, so it needs no shutdown. If the queue is full, the task is discarded
      * and its views are reported as unknown after the timeout.
      */
-    private final Executor counter = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_QUEUED_REQUESTS),
-            task -> {
-                Thread thread = new Thread(task, "braid-view-lag");
-                thread.setDaemon(true);
-                return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor counter;
 
     /** @param readers reads the state of partitions that are not cached */
     LedHighWatermarks(Supplier<ClusterImage> image, Shards shards, Executor readers) {
         this.readers = readers;
         this.image = image;
         this.shards = shards;
+        this.counter = NodeRuntime.discarding(
+                shards.runtime().pool("braid-view-lag", 1, 1, new LinkedBlockingQueue<>(MAX_QUEUED_REQUESTS)));
     }
 
     /** Returns this broker's high watermarks, regardless of {@code brokerId}. */
@@ -101,18 +92,18 @@ final class LedHighWatermarks implements HighWatermarks {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STORE_WAIT_MS);
+        long deadlineNs = shards.runtime().nowNs() + TimeUnit.MILLISECONDS.toNanos(STORE_WAIT_MS);
         counter.execute(() -> {
             for (View view = views.poll(); view != null && !done.isDone(); view = views.poll()) {
                 found.set(view.index(), measure(view, partitions.get(view.index()), deadlineNs));
             }
             done.complete(null);
         });
-        return done.completeOnTimeout(null, VIEWS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return shards.runtime().completeOnTimeout(done, null, VIEWS_TIMEOUT_MS);
     }
 
-    private static PartitionEnd measure(View view, Partition partition, long deadlineNs) {
-        RemoteWaits waits = RemoteWaits.allow(() -> System.nanoTime() - deadlineNs >= 0);
+    private PartitionEnd measure(View view, Partition partition, long deadlineNs) {
+        RemoteWaits waits = RemoteWaits.allow(() -> shards.runtime().nowNs() - deadlineNs >= 0);
         try (waits) {
             long end = view.log().highWatermark(view.shardHighWatermark());
             return partition.committed() < 0

@@ -19,19 +19,22 @@ import java.util.stream.Collectors;
  * by the thread that starts and stops the node.
  */
 final class ListenerPorts implements AutoCloseable {
+    private final NodeRuntime runtime;
     private final List<ReservedPort> clients = new ArrayList<>();
     private final List<ReservedPort> others = new ArrayList<>();
     private final List<String> unavailable = new ArrayList<>();
     private boolean inUse;
 
-    private ListenerPorts() {}
+    private ListenerPorts(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
 
     /**
      * @throws NodeStartException if an address is unavailable; the message lists each such address, its key and a
      *     fix
      */
-    static ListenerPorts reserve(NodeConfig config) throws NodeStartException, IOException {
-        ListenerPorts ports = new ListenerPorts();
+    static ListenerPorts reserve(NodeRuntime runtime, NodeConfig config) throws NodeStartException, IOException {
+        ListenerPorts ports = new ListenerPorts(runtime);
         try {
             ports.reserveAll(config);
             if (!ports.unavailable.isEmpty()) {
@@ -77,7 +80,7 @@ final class ListenerPorts implements AutoCloseable {
     /** @param value the key's value, for the error message */
     private void reserveOne(ConfigKey<?> key, Object value, HostPort address, List<ReservedPort> into) {
         try {
-            into.add(ReservedPort.of(NodeRuntime.SYSTEM, address.toBind()));
+            into.add(ReservedPort.of(runtime, address.toBind()));
         } catch (IOException | RuntimeException e) {
             unavailable.add(key.name() + "=" + value + " (" + reason(address, e) + ")");
         }

@@ -1,12 +1,12 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardLoads;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.balance.LoadReport;
 import io.braid.image.ClusterImage;
-import io.braid.quorum.BrokerSession;
 import io.braid.quorum.message.ReportLoadRequest;
 import io.braid.quorum.message.ReportLoadResponse;
 import java.util.List;
@@ -16,29 +16,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends this broker's load to the active controller, as often as the controller requests. Runs on the timer thread. */
-final class LoadReporter {
+final class LoadReporter implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(LoadReporter.class);
     private static final long TICK_MS = 1000;
     private static final long MEASURE_TIMEOUT_S = 10;
 
-    private final int brokerId;
-    private final BrokerSession session;
+    private final BrokerContext node;
     private final ShardLoads loads;
     private final LogDirectories directories;
     private final List<Volume> volumes;
     private volatile long intervalMs = TICK_MS;
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
-    private long sentMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private long sentMs;
 
-    LoadReporter(int brokerId, BrokerSession session, ShardLoads loads, LogDirectories directories) {
-        this.brokerId = brokerId;
-        this.session = session;
-        this.loads = loads;
-        this.directories = directories;
+    LoadReporter(BrokerContext node) {
+        this.node = node;
+        this.directories = node.logs();
         this.volumes = directories.paths().stream().map(Volume::new).toList();
+        this.loads = new ShardLoads(node.shards(), directories);
     }
 
-    void schedule(Scheduler scheduler) {
+    @Override
+    public void schedule(Scheduler scheduler) {
+        sentMs = node.runtime().monotonicMs();
         scheduler.every(TICK_MS, this::tick);
     }
 
@@ -52,8 +52,8 @@ final class LoadReporter {
     }
 
     private void tick() {
-        long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        ClusterImage image = session.image();
+        long nowMs = node.runtime().monotonicMs();
+        ClusterImage image = node.metadata().image();
         if (!sent.isDone()
                 || nowMs - sentMs < intervalMs - TICK_MS / 2
                 || image.metadataVersion() < MetadataVersion.PARTITION_MOVES) {
@@ -61,10 +61,13 @@ final class LoadReporter {
         }
         sentMs = nowMs;
         List<LoadReport.Disk> disks = volumes.stream().map(this::disk).toList();
-        sent = loads.measure(image, nowMs)
-                .orTimeout(MEASURE_TIMEOUT_S, TimeUnit.SECONDS)
-                .thenCompose(replicas -> session.requestFromActive(
-                        new ReportLoadRequest(new LoadReport(brokerId, disks, replicas)), ReportLoadResponse.class))
+        sent = node.runtime()
+                .orTimeout(loads.measure(image, nowMs), TimeUnit.SECONDS.toMillis(MEASURE_TIMEOUT_S))
+                .thenCompose(replicas -> node.metadata()
+                        .session()
+                        .requestFromActive(
+                                new ReportLoadRequest(new LoadReport(node.id(), disks, replicas)),
+                                ReportLoadResponse.class))
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
                         intervalMs = response.intervalMs();

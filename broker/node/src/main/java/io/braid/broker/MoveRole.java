@@ -1,9 +1,7 @@
 package io.braid.broker;
 
-import io.braid.broker.config.NodeConfig;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.TopicKeys;
-import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.move.MoveWork;
@@ -11,10 +9,8 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
-import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.replication.Throttle;
 import io.braid.broker.shard.ShardMoves;
-import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
@@ -25,24 +21,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Connects the shards' partition moves to the controllers and to other brokers, and limits their rate and memory. Thread-safe. */
-final class MoveRole implements MoveEnvironment {
+final class MoveRole implements MoveEnvironment, Component {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_CHUNK_BYTES = 2 << 20;
     /** Chunks are on the heap, and may use this fraction of it. */
     private static final int HEAP_DIVISOR = 64;
 
-    private final int brokerId;
-    private final MetadataSource metadata;
-    private final Shards shards;
-    private final PeerCalls peers;
-    private final TopicSettingsCache topicSettings;
-    private final CarriedState carried;
+    private final BrokerContext node;
+    private final Supplier<CarriedState> carried;
     /** Delivers local responses, because two shard threads must never wait for room in each other's queues. */
     private final Executor responses;
 
@@ -53,25 +45,15 @@ final class MoveRole implements MoveEnvironment {
     private final Throttle named = new Throttle(Long.MAX_VALUE, Optional.of(all));
     private final AtomicLong freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
 
-    MoveRole(
-            NodeConfig config,
-            MetadataSource metadata,
-            Shards shards,
-            PeerCalls peers,
-            TopicSettingsCache topicSettings,
-            CarriedState carried,
-            Executor responses) {
-        this.brokerId = config.node().nodeId();
-        this.metadata = metadata;
-        this.shards = shards;
-        this.peers = peers;
-        this.topicSettings = topicSettings;
+    MoveRole(BrokerContext node, Supplier<CarriedState> carried, Executor responses) {
+        this.node = node;
         this.carried = carried;
         this.responses = responses;
-        this.settings = new CopySettings(config);
+        this.settings = new CopySettings(node.config());
     }
 
-    void addTo(PeerHandlers handlers) {
+    @Override
+    public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
                     var unused = serve((MoveRequest) context.body()).thenAccept(context::reply);
@@ -79,26 +61,28 @@ final class MoveRole implements MoveEnvironment {
                 ReplicationApis.MOVE);
     }
 
-    /** Called on the image thread, before the shards apply the image. */
-    void onImage(ClusterImage image) {
-        all.rate(settings.of(image).bytesPerSecond(), System.nanoTime());
-        named.rate(settings.namedBytesPerSecond(image), System.nanoTime());
-        work.apply(image).forEach(shardId -> shards.moves(shardId, ShardMoves::poll));
+    @Override
+    public void beforeImage(ClusterImage image) {
+        all.rate(settings.of(image).bytesPerSecond(), node.runtime().nowNs());
+        named.rate(settings.namedBytesPerSecond(image), node.runtime().nowNs());
+        work.apply(image).forEach(shardId -> node.shards().moves(shardId, ShardMoves::poll));
     }
 
     private CompletableFuture<MoveResponse> serve(MoveRequest request) {
         CompletableFuture<MoveResponse> response = new CompletableFuture<>();
-        if (!shards.moves(
-                request.location().shardId(), (moves, nowMs) -> moves.handle(request, response::complete, nowMs))) {
+        if (!node.shards()
+                .moves(
+                        request.location().shardId(),
+                        (moves, nowMs) -> moves.handle(request, response::complete, nowMs))) {
             response.complete(new MoveResponse(Errors.NOT_LEADER_OR_FOLLOWER));
         }
-        return response.completeOnTimeout(
-                new MoveResponse(Errors.REQUEST_TIMED_OUT), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return node.runtime()
+                .completeOnTimeout(response, new MoveResponse(Errors.REQUEST_TIMED_OUT), TIMEOUT.toMillis());
     }
 
     @Override
     public ClusterImage image() {
-        return metadata.image();
+        return node.metadata().image();
     }
 
     @Override
@@ -108,12 +92,12 @@ final class MoveRole implements MoveEnvironment {
 
     @Override
     public CarriedState carried() {
-        return carried;
+        return carried.get();
     }
 
     @Override
     public CompletableFuture<?> submit(MoveStep step) {
-        return metadata.submit(new Command.MovePartitions(List.of(step)));
+        return node.metadata().submit(new Command.MovePartitions(List.of(step)));
     }
 
     @Override
@@ -124,32 +108,30 @@ final class MoveRole implements MoveEnvironment {
         if (leader == ShardImage.NO_LEADER) {
             return CompletableFuture.completedFuture(new MoveResponse(Errors.LEADER_NOT_AVAILABLE));
         }
-        return leader == brokerId
+        return leader == node.id()
                 ? serve(request).thenApplyAsync(response -> response, responses)
-                : peers.send(leader, ReplicationApis.MOVE, request, TIMEOUT)
+                : node.peers()
+                        .send(leader, ReplicationApis.MOVE, request, TIMEOUT)
                         .handle((response, failure) ->
                                 failure == null ? (MoveResponse) response : new MoveResponse(Errors.NETWORK_EXCEPTION));
     }
 
     @Override
     public int minInSyncReplicas(Uuid topicId) {
-        ClusterImage image = image();
-        return image.topic(topicId)
-                .map(topic -> topicSettings.of(image, topic).minInsyncReplicas())
-                .orElse(1);
+        return node.minInSyncReplicas(topicId);
     }
 
     @Override
     public Optional<Allowance> reserve(Uuid topicId, int partition, boolean urgent) {
         Throttle throttle = isNamed(topicId, partition) ? named : all;
-        if (!urgent && (freeBytes.get() <= 0 || throttle.delayNs(System.nanoTime()) > 0)) {
+        if (!urgent && (freeBytes.get() <= 0 || throttle.delayNs(node.runtime().nowNs()) > 0)) {
             return Optional.empty();
         }
         int maxBytes = urgent ? MAX_CHUNK_BYTES : throttle.chunkBytes(MAX_CHUNK_BYTES);
         freeBytes.addAndGet(-maxBytes);
         return Optional.of(new Allowance(maxBytes, copied -> {
             freeBytes.addAndGet(maxBytes);
-            throttle.add(copied, System.nanoTime());
+            throttle.add(copied, node.runtime().nowNs());
         }));
     }
 

@@ -27,9 +27,11 @@ final class OffsetDirectories implements OffsetFiles.OfNode {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetDirectories.class);
     private static final String OFFSETS = "offsets";
 
+    private final NodeRuntime runtime;
     private final LogDirectories logs;
 
-    OffsetDirectories(LogDirectories logs) {
+    OffsetDirectories(NodeRuntime runtime, LogDirectories logs) {
+        this.runtime = runtime;
         this.logs = logs;
     }
 
@@ -59,7 +61,7 @@ final class OffsetDirectories implements OffsetFiles.OfNode {
     }
 
     /** The directory of one partition, which is created with its first run. */
-    private static final class Directory implements OffsetFiles {
+    private final class Directory implements OffsetFiles {
         private final Path directory;
         private final Path checkpoint;
         private final RunFiles runs;
@@ -67,7 +69,7 @@ final class OffsetDirectories implements OffsetFiles.OfNode {
         Directory(Path directory) {
             this.directory = directory;
             this.checkpoint = directory.resolve("checkpoint");
-            this.runs = new RunFiles(directory, "run-", NodeRuntime.SYSTEM.random(), (file, reason) -> {});
+            this.runs = new RunFiles(directory, "run-", runtime.random(), (file, reason) -> {});
         }
 
         @Override

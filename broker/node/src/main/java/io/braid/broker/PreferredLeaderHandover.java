@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.ShardStatus;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * writes first, then two shards, four and so on, so that few clients notice. Runs every {@value #INTERVAL_MS} ms on one
  * thread.
  */
-final class PreferredLeaderHandover implements Runnable {
+final class PreferredLeaderHandover implements Runnable, Component {
     static final long INTERVAL_MS = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(PreferredLeaderHandover.class);
@@ -48,7 +49,8 @@ final class PreferredLeaderHandover implements Runnable {
         this.nanoTime = nanoTime;
     }
 
-    void schedule(Scheduler scheduler) {
+    @Override
+    public void schedule(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this);
     }
 

@@ -1,24 +1,20 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.ReplicationApis;
-import io.braid.broker.replication.ClusterView;
-import io.braid.broker.replication.HighWatermarks;
 import io.braid.broker.replication.LeaderLinks;
-import io.braid.broker.replication.PeerHighWatermarks;
 import io.braid.broker.replication.ReplicaFetchSettings;
 import io.braid.broker.replication.ReplicationHandler;
 import io.braid.broker.shard.FollowListener;
-import io.braid.broker.shard.Shards;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.LargeFrames;
-import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ServerConfig;
@@ -29,16 +25,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The network side of replication: the inter-broker listener, and the connections to the leaders that this broker
  * follows. Owned by the thread that starts and stops the node.
  */
-final class ReplicationRole implements AutoCloseable {
+final class ReplicationRole implements Component {
     private static final long EXPIRY_INTERVAL_MS = 5000;
     private static final int READER_THREADS = 2;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
@@ -55,10 +47,9 @@ final class ReplicationRole implements AutoCloseable {
     private Set<Integer> namedShards = Set.of();
     private long namedBytesPerSecond = Long.MAX_VALUE;
 
-    private final ExecutorService readers = readers();
+    private final ExecutorService readers;
     private final ReplicationHandler handler;
     private final LeaderLinks links;
-    private final PeerHighWatermarks peers;
     private final StartGate gate = new StartGate();
     private final ProtocolServer server;
 
@@ -68,31 +59,24 @@ final class ReplicationRole implements AutoCloseable {
      *
      * @param others handles the inter-broker APIs that are not part of replication
      */
-    ReplicationRole(
-            NodeConfig config,
-            ClusterTls tls,
-            Shards shards,
-            ClusterView membership,
-            RequestHandler others,
-            EventLoopGroup group,
-            NetworkListener network,
-            DirectMemory memory)
+    ReplicationRole(BrokerContext node, ClusterTls tls, RequestHandler others, EventLoopGroup group)
             throws IOException {
-        this.config = config;
+        this.config = node.config();
+        // Shards may still respond to followers after shutdown, when their connections are closed.
+        this.readers = NodeRuntime.discarding(node.runtime().pool("braid-replica-reader-%d", READER_THREADS));
         this.copying = new CopySettings(config);
         this.copyLimits = config.replication().copying();
         int brokerId = config.node().nodeId();
         this.throttled = new ThrottledShards(brokerId);
-        ReplicatedShards replicated = new ReplicatedShards(shards);
-        this.peers = new PeerHighWatermarks(membership, group, tls.options());
+        ReplicatedShards replicated = new ReplicatedShards(node.shards());
         this.handler = new ReplicationHandler(
-                NodeRuntime.SYSTEM,
+                node.runtime(),
                 brokerId,
                 replicated,
                 replicated,
-                new LedHighWatermarks(membership::image, shards, readers),
+                new LedHighWatermarks(node.metadata()::image, node.shards(), readers),
                 others,
-                membership,
+                node.metadata(),
                 readers);
         NodeConfig.Replication settings = config.replication();
         this.links = new LeaderLinks(
@@ -101,10 +85,10 @@ final class ReplicationRole implements AutoCloseable {
                         settings.fetchMaxBytes(),
                         settings.fetchWaitMaxMs(),
                         settings.copying(),
-                        tls.options().withMemory(new LargeFrames(memory.followedBytes()))),
+                        tls.options().withMemory(new LargeFrames(node.memory().followedBytes()))),
                 replicated,
                 replicated,
-                membership,
+                node.metadata(),
                 group);
         HostPort at = config.listeners().interBroker();
         ServerConfig defaults = tls.secured(ServerConfig.of(ReplicationApis.LISTENER, at.host(), at.port()));
@@ -118,11 +102,11 @@ final class ReplicationRole implements AutoCloseable {
                                 MAX_REQUESTS_IN_FLIGHT,
                                 defaults.maxInFlightBytes(),
                                 MAX_UNSENT_BYTES,
-                                new InFlightBytes(memory.replicationBytes())),
+                                new InFlightBytes(node.memory().replicationBytes())),
                 ReplicationApis.CATALOG,
                 group,
                 context -> (context.apiKey() == ReplicationApis.FETCH_METADATA ? others : gate).handle(context),
-                network);
+                node.metrics().requests());
     }
 
     /** Returns the maximum size of a client request once it is wrapped with the client's identity for forwarding. */
@@ -143,11 +127,6 @@ final class ReplicationRole implements AutoCloseable {
                 advertised.port() == 0 ? address().getPort() : advertised.port());
     }
 
-    /** Returns the source of other brokers' high watermarks. */
-    HighWatermarks peers() {
-        return peers;
-    }
-
     /** Returns the listener that the shards notify of the leaders to follow. */
     FollowListener followed() {
         return links;
@@ -158,8 +137,8 @@ final class ReplicationRole implements AutoCloseable {
         gate.open(handler);
     }
 
-    /** Called on the thread that applies images, before the shards receive the image. */
-    void onImage(ClusterImage image) {
+    @Override
+    public void beforeImage(ClusterImage image) {
         handler.onImage(image);
         links.onImage(image);
         CopyLimits limits = copying.of(image);
@@ -187,7 +166,8 @@ final class ReplicationRole implements AutoCloseable {
     }
 
     /** Periodically releases the snapshots that followers have abandoned. */
-    void schedule(Scheduler scheduler) {
+    @Override
+    public void schedule(Scheduler scheduler) {
         scheduler.every(EXPIRY_INTERVAL_MS, handler::expire);
     }
 
@@ -195,29 +175,8 @@ final class ReplicationRole implements AutoCloseable {
     @Override
     public void close() {
         links.close();
-        peers.close();
         server.close(CLOSE_TIMEOUT);
         handler.close();
         readers.shutdown();
-    }
-
-    /**
-     * Creates the reader pool. It discards tasks after shutdown, because shards may still respond to followers whose
-     * connections are closed.
-     */
-    private static ExecutorService readers() {
-        AtomicInteger count = new AtomicInteger();
-        return new ThreadPoolExecutor(
-                READER_THREADS,
-                READER_THREADS,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                runnable -> {
-                    Thread thread = new Thread(runnable, "braid-replica-reader-" + count.getAndIncrement());
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
     }
 }

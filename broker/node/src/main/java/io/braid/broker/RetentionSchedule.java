@@ -4,6 +4,7 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.Scheduler;
 import io.braid.image.ClusterImage;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -24,12 +25,13 @@ final class RetentionSchedule {
 
     /** @param check starts the check of the shards whose ids match */
     RetentionSchedule(
+            NodeRuntime runtime,
             BiConsumer<RetentionPolicy, IntPredicate> check,
             Supplier<ClusterImage> images,
             TopicSettingsCache settings) {
         this.check = check;
         this.images = images;
-        this.policy = new TopicRetention(images.get(), settings);
+        this.policy = new TopicRetention(runtime, images.get(), settings);
     }
 
     void start(Scheduler timers, long intervalMs) {

@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.handler.MetadataShares;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.metrics.CommandMetrics;
+import io.braid.broker.replication.ClusterView;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
@@ -13,7 +14,7 @@ import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.DescribeBalancerResponse;
-import java.time.Duration;
+import io.braid.quorum.message.QuorumInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,16 +22,19 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Adapts the broker's controller session to the interface that request handlers use. Thread-safe. */
-final class SessionMetadata implements MetadataSource {
+/** Adapts the broker's controller session to the interfaces that handlers and replication use. Thread-safe. */
+final class SessionMetadata implements MetadataSource, ClusterView {
+    private final NodeRuntime runtime;
     private final CommandMetrics metrics;
     private final MetadataShares shares;
-    private final ImageWaiters waiters = new ImageWaiters(this::image);
+    private final ImageWaiters waiters;
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private volatile BrokerSession session;
 
-    SessionMetadata(CommandMetrics metrics, LongSupplier limitBytes) {
+    SessionMetadata(NodeRuntime runtime, CommandMetrics metrics, LongSupplier limitBytes) {
+        this.runtime = runtime;
         this.metrics = metrics;
+        this.waiters = new ImageWaiters(runtime, this::image);
         this.shares = new MetadataShares(this::image, limitBytes);
     }
 
@@ -39,7 +43,7 @@ final class SessionMetadata implements MetadataSource {
         return shares;
     }
 
-    /** Call once, before the first request is served. */
+    /** Starts to follow a session that has registered. Until then, the image is empty. */
     void bind(BrokerSession to) {
         session = to;
         to.onImage((before, after) -> {
@@ -64,9 +68,34 @@ final class SessionMetadata implements MetadataSource {
         return waiters.await(condition, maxMs);
     }
 
-    /** See {@link BrokerSession#isAcknowledgedWithin}. */
-    boolean isAcknowledgedWithin(Duration time) {
-        return session.isAcknowledgedWithin(time);
+    @Override
+    public long brokerEpoch() {
+        BrokerSession bound = session;
+        return bound == null ? -1 : bound.brokerEpoch();
+    }
+
+    @Override
+    public void onVersionSeen(long version) {
+        BrokerSession bound = session;
+        if (bound != null && version > bound.image().version()) {
+            bound.catchUp(version);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitVersion(long version) {
+        BrokerSession bound = session;
+        return bound == null ? new CompletableFuture<>() : bound.awaitVersion(version);
+    }
+
+    /** Returns the session of a registered broker. */
+    BrokerSession session() {
+        return session;
+    }
+
+    /** Returns the state of the quorum as the active controller reports it. */
+    CompletableFuture<QuorumInfo> quorum() {
+        return session.quorum();
     }
 
     CompletableFuture<AlterQuorumResponse> alterQuorum(AlterQuorumRequest request) {
@@ -79,17 +108,17 @@ final class SessionMetadata implements MetadataSource {
 
     @Override
     public NodeRuntime runtime() {
-        return NodeRuntime.SYSTEM;
+        return runtime;
     }
 
     @Override
     public CompletableFuture<CommandResult> submit(Command command) {
-        long started = System.nanoTime();
+        long started = runtime.nowNs();
         return session.submit(command).whenComplete((result, thrown) -> {
             if (thrown != null || result.error() == Errors.REQUEST_TIMED_OUT) {
                 metrics.onFailed();
             } else {
-                metrics.onApplied(System.nanoTime() - started);
+                metrics.onApplied(runtime.nowNs() - started);
             }
         });
     }

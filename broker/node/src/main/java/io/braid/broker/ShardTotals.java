@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.shard.Shards;
@@ -8,10 +9,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Totals across all shards, computed periodically on the shard threads and exposed as gauges. Thread-safe. */
-final class ShardTotals {
+final class ShardTotals implements Component {
     private static final long INTERVAL_MS = 5000;
 
     private final Shards shards;
+    private final NodeGauges gauges;
     private final AtomicLong logBytes = new AtomicLong();
     private final AtomicLong partitions = new AtomicLong();
     private final AtomicLong tableBytes = new AtomicLong();
@@ -19,15 +21,14 @@ final class ShardTotals {
     private final AtomicLong heldBack = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    ShardTotals(Shards shards) {
+    ShardTotals(Shards shards, NodeGauges gauges) {
         this.shards = shards;
+        this.gauges = gauges;
     }
 
-    void schedule(Scheduler scheduler) {
+    @Override
+    public void monitor(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this::refresh);
-    }
-
-    void bind(NodeGauges gauges) {
         gauges.bind(NodeGauges.Level.LOG_BYTES, logBytes::get);
         gauges.bind(NodeGauges.Level.PARTITIONS, partitions::get);
         gauges.bind(NodeGauges.Level.OPEN_TRANSACTIONS, openTransactions::get);

@@ -6,6 +6,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumKeys;
 import io.braid.broker.tls.CertificateFiles;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class StartChecks {
      */
     public static void run(NodeConfig config) throws NodeStartException {
         beforeStart(config);
-        try (CertificateFiles files = new CertificateFiles(CertificateFiles.INTERVAL)) {
+        try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
             var unused = NodeSecurity.of(config, files);
             for (Path directory : config.log().directories()) {
                 requireWritable(directory);

@@ -1,22 +1,25 @@
 package io.braid.broker;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.shard.replica.OpenTransactionLimit;
-import io.braid.log.state.StateBudget;
+import io.braid.broker.metrics.NodeGauges;
 
 /** Resizes the state cache to the heap that the other kinds of state leave. */
-record StateCacheShare(HeapShares heap, StateBudget cache, OpenTransactionLimit transactions) {
+record StateCacheShare(BrokerContext node) implements Component {
     private static final long INTERVAL_MS = 250;
 
-    void schedule(Scheduler scheduler) {
-        heap.track(HeapShares.Kind.CACHE, transactions::requiredBudgetBytes);
-        heap.trackCached(cache::usedBytes);
+    @Override
+    public void monitor(Scheduler scheduler) {
+        node.metrics().gauges().bind(NodeGauges.Level.HEAP_POOL_USED, node.heap()::usedBytes);
+        node.metrics().gauges().bind(NodeGauges.Level.HEAP_POOL_LIMIT, node.heap()::poolBytes);
+        node.heap().track(HeapShares.Kind.CACHE, node.shards().transactionLimit()::requiredBudgetBytes);
+        node.heap().trackCached(node.logs().stateBudget()::usedBytes);
         resize();
         scheduler.every(INTERVAL_MS, this::resize);
     }
 
     private void resize() {
-        cache.limitTo(heap.limit(HeapShares.Kind.CACHE));
-        transactions.onBudget(heap.pinnedCacheLimit());
+        node.logs().stateBudget().limitTo(node.heap().limit(HeapShares.Kind.CACHE));
+        node.shards().transactionLimit().onBudget(node.heap().pinnedCacheLimit());
     }
 }

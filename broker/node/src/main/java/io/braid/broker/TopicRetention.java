@@ -10,6 +10,7 @@ import io.braid.image.TopicImage;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class TopicRetention implements RetentionPolicy {
     /** Searching each segment for more topics than this costs more than checking all topics. */
     private static final int MAX_CHANGED_TOPICS = 64;
 
+    private final NodeRuntime runtime;
     private final ClusterImage image;
     private final TopicSettingsCache settings;
     /** The image version from which all changes are listed. */
@@ -34,11 +36,17 @@ final class TopicRetention implements RetentionPolicy {
 
     private record Change(long version, Uuid topic) {}
 
-    TopicRetention(ClusterImage image, TopicSettingsCache settings) {
-        this(image, settings, image.version(), List.of());
+    TopicRetention(NodeRuntime runtime, ClusterImage image, TopicSettingsCache settings) {
+        this(runtime, image, settings, image.version(), List.of());
     }
 
-    private TopicRetention(ClusterImage image, TopicSettingsCache settings, long completeFrom, List<Change> changes) {
+    private TopicRetention(
+            NodeRuntime runtime,
+            ClusterImage image,
+            TopicSettingsCache settings,
+            long completeFrom,
+            List<Change> changes) {
+        this.runtime = runtime;
         this.image = image;
         this.settings = settings;
         this.completeFrom = completeFrom;
@@ -52,7 +60,8 @@ final class TopicRetention implements RetentionPolicy {
         }
         ImageChanges changed = later.changesSince(image);
         if (changed.configsChanged() || changed.mirrorStatesChanged()) {
-            return new TopicRetention(later, settings); // rules, broker defaults and promotions apply to any topic
+            return new TopicRetention(
+                    runtime, later, settings); // rules, broker defaults and promotions apply to any topic
         }
         List<Change> all = new ArrayList<>(changes);
         for (TopicImage topic : changed.topicsChanged()) {
@@ -66,7 +75,7 @@ final class TopicRetention implements RetentionPolicy {
         }
         int dropped = Math.max(0, all.size() - MAX_CHANGED_TOPICS);
         long from = dropped == 0 ? completeFrom : all.get(dropped - 1).version();
-        return new TopicRetention(later, settings, from, List.copyOf(all.subList(dropped, all.size())));
+        return new TopicRetention(runtime, later, settings, from, List.copyOf(all.subList(dropped, all.size())));
     }
 
     @Override
@@ -107,7 +116,7 @@ final class TopicRetention implements RetentionPolicy {
      */
     @Override
     public long referenceTimeMs(long nowMs) {
-        return Math.min(nowMs, System.currentTimeMillis());
+        return Math.min(nowMs, runtime.wallMs());
     }
 
     private Retention of(TopicImage topic) {

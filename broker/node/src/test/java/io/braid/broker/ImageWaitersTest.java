@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ImageWaitersTest {
     private ClusterImage image = ClusterImage.EMPTY;
-    private final ImageWaiters waiters = new ImageWaiters(() -> image);
+    private final ImageWaiters waiters = new ImageWaiters(NodeRuntime.SYSTEM, () -> image);
 
     private void advance(long version) {
         image = image.apply(version, List.of(new MetadataRecord.ProducerIdsAllocated(version)));

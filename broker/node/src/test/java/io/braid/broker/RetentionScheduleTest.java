@@ -6,6 +6,7 @@ import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ class RetentionScheduleTest {
     void shardIsCheckedOncePerIntervalAfterTheFirstInterval(long intervalMs, int shard, long firstMs) throws Exception {
         List<Long> checkedMs = new ArrayList<>();
         RetentionSchedule schedule = new RetentionSchedule(
+                NodeRuntime.SYSTEM,
                 (policy, selected) -> {
                     if (selected.test(shard)) {
                         checkedMs.add(nowMs);

@@ -15,6 +15,7 @@ import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
 import io.braid.log.retention.Retention;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ class TopicRetentionTest {
                         topic(topics[1], Map.of("retention.ms", "5", "cleanup.policy", "compact")),
                         topic(topics[2], Map.of())));
         TopicConfigs configs = new TopicConfigs(NodeKeys.TABLE.parse(Map.of("log.retention.ms", "9")));
-        TopicRetention retention = new TopicRetention(image, new TopicSettingsCache(configs, 1));
+        TopicRetention retention = new TopicRetention(NodeRuntime.SYSTEM, image, new TopicSettingsCache(configs, 1));
 
         assertThat(Arrays.stream(topics).map(retention::of))
                 .containsExactly(
@@ -64,7 +65,7 @@ class TopicRetentionTest {
         Uuid id = new Uuid(1, 1);
         ClusterImage image = ClusterImage.EMPTY.apply(1, List.of(topic(id, Map.of())));
         TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
-        TopicRetention retention = new TopicRetention(image, settings);
+        TopicRetention retention = new TopicRetention(NodeRuntime.SYSTEM, image, settings);
 
         image = image.apply(2, List.of(topic(new Uuid(1, 2), Map.of())));
         retention = retention.updatedTo(image);
@@ -93,7 +94,7 @@ class TopicRetentionTest {
         ClusterImage image =
                 ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(topic.withMirror(mirror))));
         TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
-        TopicRetention mirrored = new TopicRetention(image, settings);
+        TopicRetention mirrored = new TopicRetention(NodeRuntime.SYSTEM, image, settings);
 
         TopicRetention promoted = mirrored.updatedTo(image.apply(
                 2, List.of(new MetadataRecord.TopicMirrorChanged(id, mirror.withState(MirrorState.PROMOTED)))));

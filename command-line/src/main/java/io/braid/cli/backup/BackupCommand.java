@@ -136,7 +136,8 @@ public final class BackupCommand {
             if (source.isGiven()) {
                 exitWith(source.call(console, null, (config, points) -> {
                     RestorePoint point = points.find(pointId);
-                    point.verify(points.store(), ClusterImage.EMPTY).requireNone();
+                    point.verify(points.runtime(), points.store(), ClusterImage.EMPTY)
+                            .requireNone();
                     show(point.summary());
                 }));
             }

@@ -12,6 +12,7 @@ import io.braid.broker.config.StoreUrl;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ final class CopyCommand extends ConsoleCommand {
             ids.removeAll(SecondStore.tooOld(index, retention, nowMs));
         }
         Collections.reverse(ids);
-        copy(new RestorePoints(points.store(), selected.clusterId()), ids, target);
+        copy(new RestorePoints(NodeRuntime.SYSTEM, points.store(), selected.clusterId()), ids, target);
         if (expire) {
             second.expire(retention, nowMs).stream()
                     .map(PointId::name)
@@ -101,7 +102,12 @@ final class CopyCommand extends ConsoleCommand {
         int failed = 0;
         try {
             PointCopy copy = new PointCopy(
-                    points.store(), target, points.clusterId(), scratch, key -> verify || suspects.contains(key));
+                    NodeRuntime.SYSTEM,
+                    points.store(),
+                    target,
+                    points.clusterId(),
+                    scratch,
+                    key -> verify || suspects.contains(key));
             for (PointId id : ids) {
                 long before = copy.copiedBytes();
                 Damage damage = copy.copy(id, index.holdsOf(id));

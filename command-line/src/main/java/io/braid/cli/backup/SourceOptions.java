@@ -15,6 +15,7 @@ import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.NodeProcess;
 import io.braid.cli.node.StartArguments;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ final class SourceOptions {
             return ExitCode.USAGE;
         }
         try (ObjectStore store = ObjectStores.open(withS3Keys(config, sourceFile), from)) {
-            work.run(config, new RestorePoints(store, cluster));
+            work.run(config, new RestorePoints(NodeRuntime.SYSTEM, store, cluster));
             return ExitCode.DONE;
         } catch (IOException e) {
             throw CliException.failed(e instanceof FileSystemException ? e.toString() : e.getMessage(), e);

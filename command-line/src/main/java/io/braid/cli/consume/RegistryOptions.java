@@ -5,6 +5,7 @@ import io.braid.broker.config.SchemaRegistryKeys;
 import io.braid.broker.schema.RegistryConfig;
 import io.braid.broker.schema.SchemaRegistry;
 import io.braid.cli.console.CliException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,10 +55,12 @@ final class RegistryOptions {
             throw CliException.usage("--decode requires a schema registry; pass --schema-registry URL, or set"
                     + " schema.registry.url in the client properties");
         }
-        return Optional.of(new RecordDecoder(new SchemaRegistry(new RegistryConfig(
-                urls,
-                value(SchemaRegistryKeys.USER_INFO, settings),
-                Duration.ofMillis(value(SchemaRegistryKeys.TIMEOUT_MS, settings))))));
+        return Optional.of(new RecordDecoder(new SchemaRegistry(
+                NodeRuntime.SYSTEM,
+                new RegistryConfig(
+                        urls,
+                        value(SchemaRegistryKeys.USER_INFO, settings),
+                        Duration.ofMillis(value(SchemaRegistryKeys.TIMEOUT_MS, settings))))));
     }
 
     private static <T> T value(ConfigKey<T> key, Map<String, String> settings) {

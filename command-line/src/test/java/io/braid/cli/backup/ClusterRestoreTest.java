@@ -12,6 +12,7 @@ import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.EmptyPools;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +131,8 @@ class ClusterRestoreTest {
             source.createTopic("t", PARTITIONS, Map.of("min.insync.replicas", "2"));
             AtomicInteger committed = new AtomicInteger();
             AtomicBoolean stop = new AtomicBoolean();
-            var load = CompletableFuture.runAsync(() -> transact(source.node(1), committed, stop), Parallel::start);
+            var load = CompletableFuture.runAsync(
+                    () -> transact(source.node(1), committed, stop), Parallel.threads(NodeRuntime.SYSTEM));
             try {
                 for (int i = 0; i < Integer.getInteger("braid.backup.points", 2); i++) {
                     int count = committed.get() + 10;
@@ -186,7 +188,7 @@ class ClusterRestoreTest {
                             producer.flush();
                         }
                     },
-                    Parallel::start);
+                    Parallel.threads(NodeRuntime.SYSTEM));
             try {
                 for (int i = 0; i < 5; i++) {
                     int catalogs = BackupSupport.objects(store, ".catalog").size() + 2 * shards;
@@ -238,7 +240,7 @@ class ClusterRestoreTest {
             AtomicInteger rejected = new AtomicInteger();
             var load = CompletableFuture.runAsync(
                     () -> reject(source.node(1), 1, count -> rejected.addAndGet(count) >= jobs.size()),
-                    Parallel::start);
+                    Parallel.threads(NodeRuntime.SYSTEM));
             for (int count : List.of(20, 100, 200)) {
                 WAIT.until(() -> rejected.get() >= count);
                 points.add(BackupSupport.create(source.node(2)));

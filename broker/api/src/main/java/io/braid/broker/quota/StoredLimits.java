@@ -1,5 +1,6 @@
 package io.braid.broker.quota;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * partitions that it leads and reports to the unfenced broker with the lowest id, which responds with the cluster
  * totals. A write therefore costs only a lookup, and a full prefix is detected within two rounds. Thread-safe.
  */
-public final class StoredLimits {
+public final class StoredLimits implements Component {
     /** The interval at which {@link #poll} must be called. */
     public static final long POLL_MS = 5_000;
 
@@ -82,10 +83,12 @@ public final class StoredLimits {
         return stored;
     }
 
+    @Override
     public void addTo(PeerHandlers peerHandlers) {
         peerHandlers.register(this::handle, ReplicationApis.STORED_BYTES);
     }
 
+    @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(POLL_MS, this::poll);
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.telemetry;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.TelemetryKeys;
 import io.braid.broker.handler.HandlerTable;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Connects the parts of client telemetry. Thread-safe. */
-public final class ClientTelemetry {
+public final class ClientTelemetry implements Component {
     private static final long EXPIRY_INTERVAL_MS = 5_000;
 
     private final PushedMetrics pushed;
@@ -36,10 +37,12 @@ public final class ClientTelemetry {
         return key == ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS.id || key == ApiKeys.PUSH_TELEMETRY.id;
     }
 
+    @Override
     public void addTo(HandlerTable.Builder table) {
         table.kafka(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, get).kafka(ApiKeys.PUSH_TELEMETRY, push);
     }
 
+    @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(EXPIRY_INTERVAL_MS, pushed::expire);
     }

@@ -21,7 +21,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.protocol.runtime.NodeRuntime;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +53,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             MetadataSource metadata,
             Function<TopicImage, CoordinatorLog> logs,
             TransactionJoins joins,
+            HighWatermarks highWatermarks,
             CoordinatorTimer timer,
             Workers workers,
             CoordinatorMemory memory,
@@ -68,8 +68,6 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     private final GroupStatsCollector stats;
     private final LagSweeper sweeper;
     private final LagHistory lags = new LagHistory();
-    private volatile HighWatermarks leaders =
-            (broker, partitions) -> CompletableFuture.failedFuture(new IOException("the node is starting"));
     private final Node node;
     private boolean layoutUpgraded;
 
@@ -133,9 +131,8 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         return lags;
     }
 
-    /** Returns the source of high watermarks, which fails every request until {@link #useHighWatermarks} is called. */
     public HighWatermarks highWatermarks() {
-        return (broker, partitions) -> leaders.fetch(broker, partitions);
+        return node.highWatermarks();
     }
 
     @Override
@@ -189,14 +186,9 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         }
     }
 
-    /** Sets the source of high watermarks. Lag cannot be measured until this is called. */
-    public void useHighWatermarks(HighWatermarks leadersOfData) {
-        leaders = leadersOfData;
-    }
-
     /** Counts groups and measures their lag. Fails while a partition is loading. Thread-safe and non-blocking. */
     public CompletableFuture<GroupStats> stats() {
-        return stats.collect(leaders).thenApply(taken -> {
+        return stats.collect(highWatermarks()).thenApply(taken -> {
             lags.add(taken, runtime.wallMs());
             return taken;
         });

@@ -205,7 +205,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         if (level >= MetadataVersion.GATEWAYS) {
             return true;
         }
-        long nowMs = GatewayClient.nowMs();
+        long nowMs = metadata.runtime().monotonicMs();
         long last = warnedMs.get();
         if (nowMs - last > WARNING_MS && warnedMs.compareAndSet(last, nowMs)) {
             LOG.warn(

@@ -7,12 +7,12 @@ import io.braid.broker.peer.RemoteClient;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -102,7 +102,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                 context.apiVersion(),
                 context.body(),
                 context.sizeBytes(),
-                nowMs()));
+                runtime().monotonicMs()));
     }
 
     /**
@@ -235,7 +235,11 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         if (forwarded.stage == ForwardedRequest.Stage.RETRYING
                 && forwarded.routing() instanceof ProduceRouting routing
                 && returned.precede((ProduceRequestData) part)) {
-            pipeline.onResponse(forwarded, part, Optional.of(routing.allFailed(part, routing.lost())), nowMs());
+            pipeline.onResponse(
+                    forwarded,
+                    part,
+                    Optional.of(routing.allFailed(part, routing.lost())),
+                    runtime().monotonicMs());
             return;
         }
         PendingRequest pending = forwarded.request();
@@ -250,21 +254,24 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                 pending.context.muteAfterResponse(served.muteMs());
             }
             switch (served.result()) {
-                case UNSENT -> pipeline.onUnsent(forwarded, part, nowMs());
-                case LOST -> pipeline.onLost(forwarded, part, nowMs());
+                case UNSENT -> pipeline.onUnsent(forwarded, part, runtime().monotonicMs());
+                case LOST -> pipeline.onLost(forwarded, part, runtime().monotonicMs());
                 case CLOSED -> {
                     if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
                         // That broker is cut off from the cluster, but this one is not.
-                        pipeline.onLost(forwarded, part, nowMs());
+                        pipeline.onLost(forwarded, part, runtime().monotonicMs());
                         return;
                     }
                     if (!pending.ended) {
                         pending.ended = true;
                         pending.context.close(served.reason());
                     }
-                    pipeline.onResponse(forwarded, part, Optional.empty(), nowMs());
+                    pipeline.onResponse(
+                            forwarded, part, Optional.empty(), runtime().monotonicMs());
                 }
-                default -> pipeline.onResponse(forwarded, part, served.response(), nowMs());
+                default ->
+                    pipeline.onResponse(
+                            forwarded, part, served.response(), runtime().monotonicMs());
             }
         });
     }
@@ -309,7 +316,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
             awaitsChange = true;
             onChange(RETRY_MS, () -> {
                 awaitsChange = false;
-                pipeline.onChange(nowMs());
+                pipeline.onChange(runtime().monotonicMs());
             });
         }
     }
@@ -333,7 +340,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         gateway.held().remove(bytes);
     }
 
-    static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    NodeRuntime runtime() {
+        return connection.runtime();
     }
 }

@@ -140,11 +140,11 @@ final class GatewayFetches {
             this.request = request;
             this.fetchSession = fetchSession;
             this.all = all;
-            this.deadlineMs = GatewayClient.nowMs() + Math.max(0, request.maxWaitMs());
+            this.deadlineMs = client.runtime().monotonicMs() + Math.max(0, request.maxWaitMs());
         }
 
         private int leftMs() {
-            return (int) Math.max(0, deadlineMs - GatewayClient.nowMs());
+            return (int) Math.max(0, deadlineMs - client.runtime().monotonicMs());
         }
 
         private void sendFetches() {

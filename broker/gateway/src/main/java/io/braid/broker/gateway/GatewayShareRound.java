@@ -53,7 +53,8 @@ final class GatewayShareRound {
         this.response = new ShareResponse(request);
         this.acknowledgements = new ForwardedAcknowledgements(leaders, request);
         this.deliveries = new MergedDeliveries(request, acknowledgements);
-        this.deadlineMs = GatewayClient.nowMs() + request.data().maxWaitMs();
+        this.deadlineMs =
+                request.context().runtime().monotonicMs() + request.data().maxWaitMs();
     }
 
     void start() {
@@ -89,7 +90,7 @@ final class GatewayShareRound {
 
     /** Responds as soon as the leaders have returned the records that are available now. */
     void expire() {
-        deadlineMs = GatewayClient.nowMs();
+        deadlineMs = request.context().runtime().monotonicMs();
         endWaits();
     }
 
@@ -99,7 +100,7 @@ final class GatewayShareRound {
     }
 
     private int leftMs() {
-        return (int) Math.max(0, deadlineMs - GatewayClient.nowMs());
+        return (int) Math.max(0, deadlineMs - request.context().runtime().monotonicMs());
     }
 
     private boolean isConnected() {

@@ -23,8 +23,6 @@ import java.util.function.Consumer;
  * target, and until any earlier connection from the same gateway thread has been drained.
  */
 final class InboundLink {
-    private static final AtomicLong IDS = new AtomicLong();
-    private static final AtomicLong REJECTION_IDS = new AtomicLong();
 
     /** Runs an action, on any thread, once this broker's image reaches a version or a short timeout expires. */
     interface Wait {
@@ -44,13 +42,16 @@ final class InboundLink {
 
     private final EventExecutor loop;
     private final Wait wait;
+    private final AtomicLong ids;
     private final Map<Long, Client> clients = new HashMap<>();
     private final ArrayDeque<Message> waiting = new ArrayDeque<>();
     private boolean waits;
     private boolean replaced;
     private volatile Optional<ClientLink> id = Optional.empty();
 
-    InboundLink(EventExecutor loop, Wait wait) {
+    /** @param ids numbers the clients and the rejections of all of this broker's links */
+    InboundLink(EventExecutor loop, AtomicLong ids, Wait wait) {
+        this.ids = ids;
         this.loop = loop;
         this.wait = wait;
     }
@@ -117,7 +118,7 @@ final class InboundLink {
 
     /** Rejects a request, and all later ones of its client until the gateway acknowledges the rejection. */
     ClientResponse reject(ClientRequest request) {
-        long rejection = REJECTION_IDS.incrementAndGet();
+        long rejection = ids.incrementAndGet();
         client(request.client()).rejectionId = rejection;
         return ClientResponse.busy(rejection);
     }
@@ -135,7 +136,7 @@ final class InboundLink {
         return clients.computeIfAbsent(
                 client.connection(),
                 number -> new Client(new ConnectionState(
-                        IDS.decrementAndGet(), // direct connections use positive ids
+                        -ids.incrementAndGet(), // direct connections use positive ids
                         client.listener(),
                         client.address(),
                         client.principal(),

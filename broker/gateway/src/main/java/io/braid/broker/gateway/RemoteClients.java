@@ -18,6 +18,7 @@ import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.scan.ScanApis;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -36,6 +37,7 @@ public final class RemoteClients implements RequestHandler {
 
     private final int brokerId;
     private final MetadataSource metadata;
+    private final AtomicLong ids = new AtomicLong();
     private final Routes routes;
     private final RequestHandler localHandler;
     private final InFlightBytes inFlight;
@@ -89,7 +91,7 @@ public final class RemoteClients implements RequestHandler {
     }
 
     private InboundLink open(ConnectionState connection) {
-        InboundLink link = new InboundLink(connection.eventLoop(), (version, action) -> {
+        InboundLink link = new InboundLink(connection.eventLoop(), ids, (version, action) -> {
             var unused = metadata.awaitImage(image -> image.version() >= version, METADATA_WAIT_MS)
                     .thenRun(action);
         });

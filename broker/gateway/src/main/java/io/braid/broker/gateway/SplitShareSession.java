@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.requests.ApiError;
 
 /** A gateway client's share session, or one sessionless request, divided among the leaders of its partitions. Owned by the connection's event loop. */
@@ -23,12 +22,13 @@ final class SplitShareSession {
     private int nextEpoch;
 
     /** Starts at random, so that sessionless requests also favor no leader. */
-    private int turn = ThreadLocalRandom.current().nextInt();
+    private int turn;
 
     /** Whether the last response was full, so that one leader can probably fill the next. */
     boolean hasBacklog = true;
 
     SplitShareSession(ShareRequest first, SharedBudget heap) {
+        this.turn = first.context().runtime().fastRandom().nextInt();
         this.group = first.group();
         this.charge = new SessionCharge(heap, first.context().principal(), group);
     }

@@ -2,6 +2,7 @@ package io.braid.broker.http;
 
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.TlsTurns;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -10,12 +11,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -27,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -56,10 +52,9 @@ public final class AdminServer implements AutoCloseable {
         void writeTo(Writer writer) throws IOException;
     }
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("admin-network", true), NioIoHandler.newFactory());
-    private final ExecutorService threads = pool("admin");
-    private final ExecutorService scrapes = pool("admin-metrics");
+    private final EventLoopGroup loop;
+    private final ExecutorService threads;
+    private final ExecutorService scrapes;
     /** The requests that share the next scrape. Guarded by the list's own monitor. */
     private final List<Exchange> scrapers = new ArrayList<>();
 
@@ -76,6 +71,7 @@ public final class AdminServer implements AutoCloseable {
     private Channel acceptor; // set once, in start
 
     private AdminServer(
+            NodeRuntime runtime,
             Scrape metrics,
             MetricsLogin login,
             Supplier<Optional<String>> notReady,
@@ -86,6 +82,9 @@ public final class AdminServer implements AutoCloseable {
         this.login = login;
         this.notReady = notReady;
         this.tlsEnabled = tlsEnabled;
+        this.loop = runtime.eventLoops("admin-network", 1);
+        this.threads = pool(runtime, "admin");
+        this.scrapes = pool(runtime, "admin-metrics");
     }
 
     /**
@@ -100,6 +99,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws IOException if the address cannot be bound; the message names the address and the configuration key
      */
     public static AdminServer start(
+            NodeRuntime runtime,
             InetSocketAddress address,
             Scrape metrics,
             MetricsLogin login,
@@ -107,11 +107,12 @@ public final class AdminServer implements AutoCloseable {
             Supplier<Optional<String>> failure,
             ListenerSecurity security)
             throws IOException {
-        return start(address, metrics, login, notReady, failure, security, CONNECTION_TIMEOUT);
+        return start(runtime, address, metrics, login, notReady, failure, security, CONNECTION_TIMEOUT);
     }
 
     /** Starts a server with a custom timeout for receiving a request, handling it and sending the response. */
     static AdminServer start(
+            NodeRuntime runtime,
             InetSocketAddress address,
             Scrape metrics,
             MetricsLogin login,
@@ -121,10 +122,10 @@ public final class AdminServer implements AutoCloseable {
             Duration timeout)
             throws IOException {
         AdminServer admin = new AdminServer(
-                metrics, login, notReady, failure, security.tls().isPresent());
+                runtime, metrics, login, notReady, failure, security.tls().isPresent());
         ChannelFuture bound = new ServerBootstrap()
                 .group(admin.loop)
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(runtime.serverSockets())
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES))
@@ -148,14 +149,8 @@ public final class AdminServer implements AutoCloseable {
         return admin;
     }
 
-    private static ExecutorService pool(String name) {
-        return new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(HttpLimits.MAX_CONNECTIONS),
-                new DefaultThreadFactory(name, true));
+    private static ExecutorService pool(NodeRuntime runtime, String name) {
+        return runtime.pool(name, 1, 0, new LinkedBlockingQueue<>(HttpLimits.MAX_CONNECTIONS));
     }
 
     public InetSocketAddress localAddress() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.broker.tls.TestStores;
 import io.braid.protocol.network.ListenerSecurity;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -48,7 +49,8 @@ class AdminServerTest {
             Supplier<Optional<String>> notReady,
             Supplier<Optional<String>> failure)
             throws IOException {
-        return AdminServer.start(address, metrics, MetricsLogin.NONE, notReady, failure, ListenerSecurity.NONE);
+        return AdminServer.start(
+                NodeRuntime.SYSTEM, address, metrics, MetricsLogin.NONE, notReady, failure, ListenerSecurity.NONE);
     }
 
     private static HttpResponse<String> call(AdminServer server, String method, String path)
@@ -158,7 +160,13 @@ class AdminServerTest {
         ListenerSecurity security =
                 new ListenerSecurity(Optional.of(() -> tls), ListenerSecurity.PeerNames.ANONYMOUS, 0);
         return AdminServer.start(
-                ANY_PORT, w -> w.write("x 1\n"), MetricsLogin.NONE, Optional::empty, Optional::empty, security);
+                NodeRuntime.SYSTEM,
+                ANY_PORT,
+                w -> w.write("x 1\n"),
+                MetricsLogin.NONE,
+                Optional::empty,
+                Optional::empty,
+                security);
     }
 
     @Test
@@ -225,6 +233,7 @@ class AdminServerTest {
     void connectionWithoutACompleteRequestTimesOut() throws IOException {
         Duration timeout = Duration.ofSeconds(3);
         try (AdminServer server = AdminServer.start(
+                        NodeRuntime.SYSTEM,
                         ANY_PORT,
                         writer -> {},
                         MetricsLogin.NONE,

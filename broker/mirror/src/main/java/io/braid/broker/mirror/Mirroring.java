@@ -3,6 +3,7 @@ package io.braid.broker.mirror;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.ScramUsers;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.TopicConfigs;
@@ -27,6 +28,7 @@ import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.standby.BraidChanges;
 import io.braid.broker.mirror.sync.LinkSyncs;
+import io.braid.broker.mirror.sync.SourceCatalog;
 import io.braid.broker.mirror.sync.TopicDiscovery;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.peer.PeerHandlers;
@@ -36,18 +38,19 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Wires a broker's part in mirroring: the operator requests, the fetchers of the shards that it leads, and the drivers of
  * the links that it is chosen for. Starts no thread until a link exists. Thread-safe.
  */
-public final class Mirroring implements AutoCloseable {
+public final class Mirroring implements Component {
     /**
      * The parts of the broker that mirroring uses.
      *
@@ -94,10 +97,12 @@ public final class Mirroring implements AutoCloseable {
         unsettled = new UnsettledCopies(
                 node.id(), node.metadata(), fetchers, new MirrorShardAccess(node.shards()), node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
+        SourceCatalog.Factory catalogs =
+                (link, source, admin) -> new BraidCatalog(node.metadata().runtime(), link, source, admin);
         drivers = new Drivers(new Drivers.Node(
                 node.id(),
                 node.metadata(),
-                link -> syncs.start(link, BraidCatalog::new, node.logins()),
+                link -> syncs.start(link, catalogs, node.logins()),
                 node.logins(),
                 copyEnds,
                 unsettled,
@@ -123,7 +128,7 @@ public final class Mirroring implements AutoCloseable {
                         TopicDefaults.of(config),
                         new PoolPolicy(
                                 config.quorum().shardsPerPool(), config.quorum().minBrokersForPool()),
-                        Uuid::randomUuid),
+                        node.metadata().runtime()::randomUuid),
                 new LinkSyncs.Access(
                         access.enabled(),
                         access.allowsWithoutAcl(),
@@ -132,7 +137,7 @@ public final class Mirroring implements AutoCloseable {
                 settings);
     }
 
-    /** Registers the handlers of client requests. */
+    @Override
     public void addTo(HandlerTable.Builder table) {
         Map<Short, ApiHandler> handlers = new TreeMap<>(Map.of(
                 OperatorApis.DESCRIBE_MIRRORS,
@@ -145,7 +150,7 @@ public final class Mirroring implements AutoCloseable {
                 (key, handler) -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), handler));
     }
 
-    /** Registers the handlers of requests from other brokers. */
+    @Override
     public void addTo(PeerHandlers handlers) {
         syncs.addTo(handlers);
         copyEnds.addTo(handlers);
@@ -153,8 +158,8 @@ public final class Mirroring implements AutoCloseable {
         activities.addTo(handlers);
     }
 
-    /** Follows the metadata. Call it after the shards have applied the image; it does not block. */
-    public void onImage(ClusterImage image) {
+    @Override
+    public void onImage(ClusterImage image, Optional<ImageChanges> changes) {
         fetchers.onImage(image);
         drivers.onImage(image);
     }

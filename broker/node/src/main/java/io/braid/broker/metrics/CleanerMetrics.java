@@ -2,6 +2,7 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.cleaner.CleanerEvents;
 import io.braid.log.compact.CompactionResult;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
@@ -16,9 +17,10 @@ public final class CleanerMetrics implements CleanerEvents {
     private final Counter recordsRead;
     private final Counter recordsKept;
     private volatile long maxDirtyPercent;
-    private volatile long lastRoundMs = System.currentTimeMillis();
+    private volatile long lastRoundMs;
 
-    CleanerMetrics(Meters meters) {
+    CleanerMetrics(NodeRuntime runtime, Meters meters) {
+        this.lastRoundMs = runtime.wallMs();
         passes = meters.timer(Metric.CLEANER_PASS_SECONDS);
         failures = meters.counter(Metric.CLEANER_FAILURES);
         partitions = meters.counter(Metric.CLEANER_PARTITIONS);
@@ -27,7 +29,7 @@ public final class CleanerMetrics implements CleanerEvents {
         recordsRead = meters.counter(Metric.CLEANER_RECORDS_READ);
         recordsKept = meters.counter(Metric.CLEANER_RECORDS_KEPT);
         meters.gauge(Metric.CLEANER_MAX_DIRTY, () -> maxDirtyPercent);
-        meters.gauge(Metric.CLEANER_IDLE, () -> (System.currentTimeMillis() - lastRoundMs) / 1000);
+        meters.gauge(Metric.CLEANER_IDLE, () -> (runtime.wallMs() - lastRoundMs) / 1000);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.braid.broker.metrics;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -12,7 +13,6 @@ import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.Writer;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class NodeMetrics implements AutoCloseable {
 
+    private final NodeRuntime runtime;
     /** The simpleclient registry, which Micrometer has deprecated in favor of the newer Prometheus client. */
     @SuppressWarnings("deprecation")
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -40,12 +41,14 @@ public final class NodeMetrics implements AutoCloseable {
     private final QuotaMetrics quotas;
     private final MirrorMetrics mirrors = new MirrorMetrics(registry);
     private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
-    private final QueueMetrics queues = new QueueMetrics(meters, registry);
+    private final QueueMetrics queues;
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
     private final RatisMetrics ratis;
     private final TrafficHistory history;
 
-    public NodeMetrics() {
+    public NodeMetrics(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.queues = new QueueMetrics(runtime, meters, registry);
         requests = new RequestMetrics(meters);
         log = new LogMetrics(meters);
         gauges = new NodeGauges(meters);
@@ -53,7 +56,7 @@ public final class NodeMetrics implements AutoCloseable {
         balancer = new BalancerMetrics(meters);
         groups = new GroupMetrics(meters, registry);
         transactions = new TransactionMetrics(meters);
-        cleaner = new CleanerMetrics(meters);
+        cleaner = new CleanerMetrics(runtime, meters);
         traffic = new TrafficMetrics(registry, log::onRead, requests);
         quotas = new QuotaMetrics(registry);
         ratis = new RatisMetrics(registry);
@@ -133,8 +136,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** Creates the health checks of a broker. */
     public HealthChecks healthChecks(int brokerId, BooleanSupplier coordinatorsNearlyFull) {
-        return new HealthChecks(
-                registry, brokerId, coordinatorsNearlyFull, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        return new HealthChecks(registry, brokerId, coordinatorsNearlyFull, runtime::monotonicMs);
     }
 
     /** Writes all meters, and then the metrics that clients have pushed, in the Prometheus text format, version 0.0.4. */

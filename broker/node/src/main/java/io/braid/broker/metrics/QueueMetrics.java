@@ -5,6 +5,7 @@ import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueTotals;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -19,28 +20,30 @@ import java.util.function.ToLongFunction;
 
 /** Metrics for queues: event counters, and gauges from a periodic {@link QueueCensus}. Thread-safe. */
 public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
-    private static final Map<Metric, ToLongFunction<QueueTotals>> GAUGES = Map.of(
+    private final Map<Metric, ToLongFunction<QueueTotals>> readings = Map.of(
             Metric.QUEUE_BACKLOG, QueueTotals::backlog,
             Metric.QUEUE_IN_FLIGHT, QueueTotals::inFlight,
             Metric.QUEUE_RETRYING, QueueTotals::retrying,
             Metric.QUEUE_DELAYED, QueueTotals::delayed,
-            Metric.QUEUE_OLDEST_AGE, QueueMetrics::oldestSeconds,
+            Metric.QUEUE_OLDEST_AGE, this::oldestSeconds,
             Metric.QUEUE_STUCK_KEYS, QueueTotals::stuckKeys,
             Metric.QUEUE_PENDING_DEAD_LETTERS, QueueTotals::pendingDeadLetters,
             Metric.QUEUE_DEAD_LETTERS, QueueTotals::deadLetters,
             Metric.QUEUE_PROBLEMS, QueueTotals::problems);
 
+    private final NodeRuntime runtime;
     private final Map<QueueEvents.Kind, Counter> events = new EnumMap<>(QueueEvents.Kind.class);
     private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
     private final Timer loads;
     private volatile LongSupplier sessions = () -> 0;
     private volatile long partitions;
 
-    QueueMetrics(Meters meters, MeterRegistry registry) {
+    QueueMetrics(NodeRuntime runtime, Meters meters, MeterRegistry registry) {
+        this.runtime = runtime;
         for (QueueEvents.Kind kind : QueueEvents.Kind.values()) {
             events.put(kind, meters.counter(Metric.QUEUE_RECORDS, kind.name().toLowerCase(Locale.ROOT)));
         }
-        for (Metric metric : GAUGES.keySet()) {
+        for (Metric metric : readings.keySet()) {
             gauges.put(
                     metric,
                     MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry));
@@ -72,13 +75,13 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
                 census.groups().stream().map(group -> row(metric, group)).toList(), true));
     }
 
-    private static MultiGauge.Row<Number> row(Metric metric, NamedTotals group) {
+    private MultiGauge.Row<Number> row(Metric metric, NamedTotals group) {
         return MultiGauge.Row.of(
-                Tags.of("group", group.name()), GAUGES.get(metric).applyAsLong(group.totals()));
+                Tags.of("group", group.name()), readings.get(metric).applyAsLong(group.totals()));
     }
 
-    private static long oldestSeconds(QueueTotals totals) {
+    private long oldestSeconds(QueueTotals totals) {
         return TimeUnit.MILLISECONDS.toSeconds(
-                totals.oldestAgeMs(System.currentTimeMillis()).orElse(0L));
+                totals.oldestAgeMs(runtime.wallMs()).orElse(0L));
     }
 }

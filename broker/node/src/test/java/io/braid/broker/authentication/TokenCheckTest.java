@@ -7,6 +7,7 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestKeyServer;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,9 @@ class TokenCheckTest {
     private ListenerLogins logins() throws Exception {
         NodeConfig config = NodeConfig.parse(settings);
         return ListenerLogins.of(
-                ListenerConfig.of(config.values(), config.listeners().clients().get(0)), () -> ClusterImage.EMPTY);
+                NodeRuntime.SYSTEM,
+                ListenerConfig.of(config.values(), config.listeners().clients().get(0)),
+                () -> ClusterImage.EMPTY);
     }
 
     @Test

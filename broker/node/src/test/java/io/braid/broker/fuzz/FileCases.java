@@ -13,6 +13,7 @@ import io.braid.broker.tls.CertificateAuthority;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.broker.tls.ListenerTls;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ final class FileCases {
             NodeConfig config = NodeConfig.parse(settings);
             ListenerConfig listener = ListenerConfig.of(
                     config.values(), config.listeners().clients().get(0));
-            try (CertificateFiles files = new CertificateFiles(Duration.ofDays(1))) {
+            try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, Duration.ofDays(1))) {
                 ClusterTls.of(config, files);
                 if (listener.hasTls()) {
                     ListenerTls.contexts(listener, files);

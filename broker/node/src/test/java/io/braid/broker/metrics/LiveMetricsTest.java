@@ -145,7 +145,7 @@ class LiveMetricsTest {
 
     @ArchTest
     void productionCodeCanChangeEveryMetric(JavaClasses production) throws Exception {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             readChanges(metrics);
             unchanged.addAll(EnumSet.allOf(Metric.class));
 

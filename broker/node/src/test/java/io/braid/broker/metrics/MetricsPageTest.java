@@ -92,7 +92,7 @@ class MetricsPageTest {
 
     @Test
     void registryHoldsWhatThePageListsAndNothingElse() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             useEverything(metrics);
             var info = new MetricRegistryInfo("peer-1", "braid-test", "log_worker", "a registry of Ratis");
             MetricRegistries.global().create(info).counter("flushes").inc();
@@ -118,7 +118,7 @@ class MetricsPageTest {
 
     @Test
     void prometheusExposesTheDocumentedNames() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             useEverything(metrics);
 
             String text = scrape(metrics);
@@ -146,7 +146,7 @@ class MetricsPageTest {
 
     @Test
     void vendorKeysHaveSeparateMeters() {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             ApiCatalog catalog = ApiCatalog.builder()
                     .kafka(ApiKeys.PRODUCE)
                     .vendor(

@@ -3,6 +3,7 @@ package io.braid.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.quota.QuotaLevel;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
@@ -22,7 +23,7 @@ class QuotaMetricsTest {
 
     @Test
     void useLimitAndWaitsAreShownByHolder() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             metrics.quotas().used("user=alice", "producer_byte_rate", 3_000, 1_000, 500);
             metrics.quotas().used("user=alice", "producer_byte_rate", 1_000, 1_000, 1_500);
             metrics.quotas()
@@ -43,7 +44,7 @@ class QuotaMetricsTest {
 
     @Test
     void onlyTheMostUsedQuotasArePublished() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             for (int user = 0; user < 1_000; user++) {
                 // Usage is ranked relative to the limit.
                 metrics.quotas().used("user=" + user, "consumer_byte_rate", 1_000, user == 3 ? 1_000 : 1e9, 0);

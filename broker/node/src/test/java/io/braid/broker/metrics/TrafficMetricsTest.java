@@ -2,6 +2,7 @@ package io.braid.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
@@ -26,7 +27,7 @@ class TrafficMetricsTest {
 
     @Test
     void lastIntervalIsPublishedAsBytesPerSecond() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             TrafficMetrics traffic = metrics.traffic();
             traffic.produced(TOPIC, 7, 65_537, 300);
             traffic.produced(TOPIC, 7, 65_537, 700);
@@ -47,7 +48,7 @@ class TrafficMetricsTest {
 
     @Test
     void numberOfSeriesIsIndependentOfPartitions() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             for (int partition = 0; partition < 1000; partition++) {
                 metrics.traffic().produced(TOPIC, partition, partition, partition < 3 ? 100_000 : 1);
             }
@@ -64,7 +65,7 @@ class TrafficMetricsTest {
 
     @Test
     void deletedTopicsAreOmitted() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             metrics.traffic().produced(GONE, 0, 5, 100);
             metrics.traffic().publish(1_000_000_000L, TrafficMetricsTest::name);
 
@@ -75,7 +76,7 @@ class TrafficMetricsTest {
 
     @Test
     void readsAreSummed() throws IOException {
-        try (NodeMetrics metrics = new NodeMetrics()) {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
             metrics.traffic().fetched(TOPIC, 0, 0, 1234);
             StringWriter text = new StringWriter();
             metrics.scrape(text);

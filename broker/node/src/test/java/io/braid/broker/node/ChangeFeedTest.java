@@ -22,6 +22,7 @@ import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -123,7 +124,11 @@ class ChangeFeedTest {
 
     private static SourceConnector connector(String bootstrap) {
         return new SourceConnector(
-                "test", SourceSettings.of(bootstrap, Map.of()), loops.next(), new LargeFrames(1 << 24));
+                NodeRuntime.SYSTEM,
+                "test",
+                SourceSettings.of(bootstrap, Map.of()),
+                loops.next(),
+                new LargeFrames(1 << 24));
     }
 
     private static Optional<SourceChanges> open(String bootstrap, String prefix) throws Exception {
@@ -193,8 +198,8 @@ class ChangeFeedTest {
         cluster.awaitLatestMetadata();
         MirrorSource source = new MirrorSource(cluster.gateway(1), SecretSettings.NONE, "source");
         MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
-        try (BraidCatalog catalog =
-                new BraidCatalog(link, SourceSettings.of(cluster.gateway(1), Map.of()), cluster.admin())) {
+        try (BraidCatalog catalog = new BraidCatalog(
+                NodeRuntime.SYSTEM, link, SourceSettings.of(cluster.gateway(1), Map.of()), cluster.admin())) {
             assertThat(topics(catalog))
                     .isEqualTo(catalog.describe(List.of("catalog.a", "catalog.b.1")).stream()
                             // Only the feed reports that a topic is viewable.

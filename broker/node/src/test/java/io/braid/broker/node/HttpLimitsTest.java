@@ -15,6 +15,7 @@ import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.record.RecordParser;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.protocol.network.ListenerSecurity;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -342,6 +343,7 @@ class HttpLimitsTest {
         String metrics = "#".repeat(2 * HttpLimits.MAX_PUBLIC_RESPONSE_BYTES); // more than socket buffers hold
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (AdminServer server = AdminServer.start(
+                NodeRuntime.SYSTEM,
                 anyPort,
                 out -> out.write(metrics),
                 MetricsLogin.NONE,

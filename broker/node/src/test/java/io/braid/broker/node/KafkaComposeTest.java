@@ -9,6 +9,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.broker.tls.TestStores;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.SocketControllerChannel;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.netty.channel.EventLoopGroup;
@@ -175,7 +176,7 @@ class KafkaComposeTest {
     private boolean admits(ComposeFile compose, Map<String, String> overrides) throws Exception {
         NodeConfig config = compose.onLoopback("kafka-1", directory, overrides);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (CertificateFiles files = new CertificateFiles(CertificateFiles.INTERVAL);
+        try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL);
                 SocketControllerChannel channel = new SocketControllerChannel(
                         "127.0.0.1",
                         config.listeners().controller().port(),

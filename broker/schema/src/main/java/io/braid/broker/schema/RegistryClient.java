@@ -3,6 +3,7 @@ package io.braid.broker.schema;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,10 +36,12 @@ final class RegistryClient {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    private final NodeRuntime runtime;
     private final RegistryConfig config;
     private volatile int preferred; // the index of the URL that responded last
 
-    RegistryClient(RegistryConfig config) {
+    RegistryClient(NodeRuntime runtime, RegistryConfig config) {
+        this.runtime = runtime;
         this.config = config;
     }
 
@@ -55,7 +58,7 @@ final class RegistryClient {
 
     /** The requests for one schema, which share a deadline and a size limit. */
     private final class Lookup {
-        private final long deadlineNs = System.nanoTime() + config.timeout().toNanos();
+        private final long deadlineNs = runtime.nowNs() + config.timeout().toNanos();
         private final Set<String> requested = new HashSet<>();
         private final Map<String, String> references = new LinkedHashMap<>();
         private int sizeBytes;
@@ -89,7 +92,7 @@ final class RegistryClient {
             IOException failure = null;
             for (int tried = 0; tried < count; tried++) {
                 int index = (first + tried) % count;
-                long untilNs = System.nanoTime() + (deadlineNs - System.nanoTime()) / (count - tried);
+                long untilNs = runtime.nowNs() + (deadlineNs - runtime.nowNs()) / (count - tried);
                 Reply reply;
                 try {
                     reply = request(config.urls().get(index), path, untilNs, SchemaLimits.MAX_SCHEMA_BYTES - sizeBytes);
@@ -161,8 +164,8 @@ final class RegistryClient {
         }
     }
 
-    private static int remainingMs(long untilNs) throws SocketTimeoutException {
-        long ms = TimeUnit.NANOSECONDS.toMillis(untilNs - System.nanoTime());
+    private int remainingMs(long untilNs) throws SocketTimeoutException {
+        long ms = TimeUnit.NANOSECONDS.toMillis(untilNs - runtime.nowNs());
         if (ms <= 0) {
             throw new SocketTimeoutException();
         }

@@ -1,6 +1,7 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ public final class SchemaRegistry {
     /** The time that a caller waits beyond the timeout, for loading a library and parsing. */
     private static final long PARSING_MS = 10_000;
 
+    private final NodeRuntime runtime;
     private final RegistryConfig config;
     private final LongSupplier clockNs;
     private final RegistryClient client;
@@ -31,21 +33,16 @@ public final class SchemaRegistry {
     private final Map<SchemaId, CompletableFuture<Void>> lookups = new HashMap<>(); // guarded by this
     private volatile SchemaCache.Failure outage; // the last failure to reach the registry, or null
 
-    public SchemaRegistry(RegistryConfig config) {
-        this(config, System::nanoTime);
+    public SchemaRegistry(NodeRuntime runtime, RegistryConfig config) {
+        this(runtime, config, runtime::nowNs);
     }
 
-    SchemaRegistry(RegistryConfig config, LongSupplier clockNs) {
+    SchemaRegistry(NodeRuntime runtime, RegistryConfig config, LongSupplier clockNs) {
+        this.runtime = runtime;
         this.config = config;
         this.clockNs = clockNs;
-        this.client = new RegistryClient(config);
-        this.threads =
-                new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "braid-schema");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
+        this.client = new RegistryClient(runtime, config);
+        this.threads = runtime.pool("braid-schema", THREADS, 10, new LinkedBlockingQueue<>());
     }
 
     /** Returns whether a schema is neither cached nor known to be unavailable. */
@@ -70,8 +67,8 @@ public final class SchemaRegistry {
         if (!needsLoading(id) || lookups.size() >= SchemaLimits.MAX_LOOKUPS) {
             return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<Void> done = new CompletableFuture<Void>()
-                .completeOnTimeout(null, config.timeout().toMillis() + PARSING_MS, TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> done = runtime.completeOnTimeout(
+                new CompletableFuture<Void>(), null, config.timeout().toMillis() + PARSING_MS);
         lookups.put(id, done);
         threads.execute(() -> {
             try {

@@ -9,6 +9,7 @@ import com.google.protobuf.Int32Value;
 import com.google.protobuf.ListValue;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.Value;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -62,7 +63,9 @@ class SchemaRegistryTest {
 
     private void connect(String userInfo, Duration timeout, String... urls) {
         registry = new SchemaRegistry(
-                new RegistryConfig(Stream.of(urls).map(URI::create).toList(), userInfo, timeout), nowNs::get);
+                NodeRuntime.SYSTEM,
+                new RegistryConfig(Stream.of(urls).map(URI::create).toList(), userInfo, timeout),
+                nowNs::get);
     }
 
     /** Returns the JSON with single quotes, or the error after an exclamation mark. */

@@ -2,6 +2,7 @@ package io.braid.broker.audit;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -10,7 +11,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * Logs the denials of another authorizer. The first denial is logged immediately, and repeats are logged as a count
  * once a minute. Thread-safe.
  */
-public final class AuditedAuthorizer implements Authorizer {
+public final class AuditedAuthorizer implements Authorizer, Component {
     /** The interval at which {@link #logRepeatedDenials} must be called. */
     public static final long INTERVAL_MS = 60_000;
 
@@ -62,6 +63,7 @@ public final class AuditedAuthorizer implements Authorizer {
         }
     }
 
+    @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this::logRepeatedDenials);
     }

@@ -52,19 +52,20 @@ final class AlterUserScramCredentialsHandler
         if (changes.isEmpty()) {
             return CompletableFuture.completedFuture(response(results));
         }
-        return metadata.submit(ScramUsers.alter(image, changes)).thenApply(result -> {
-            List<CommandResult.Item> items = result.ok() ? result.items() : List.of();
-            int next = 0;
-            for (String user : changes.keySet()) {
-                ApiError error = new ApiError(result.error(), result.message());
-                if (result.ok()) {
-                    CommandResult.Item item = items.get(next++);
-                    error = item.ok() ? ApiError.NONE : new ApiError(item.error(), item.message());
-                }
-                results.put(user, error);
-            }
-            return response(results);
-        });
+        return metadata.submit(ScramUsers.alter(metadata.runtime(), image, changes))
+                .thenApply(result -> {
+                    List<CommandResult.Item> items = result.ok() ? result.items() : List.of();
+                    int next = 0;
+                    for (String user : changes.keySet()) {
+                        ApiError error = new ApiError(result.error(), result.message());
+                        if (result.ok()) {
+                            CommandResult.Item item = items.get(next++);
+                            error = item.ok() ? ApiError.NONE : new ApiError(item.error(), item.message());
+                        }
+                        results.put(user, error);
+                    }
+                    return response(results);
+                });
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.braid.broker.config.DelegationTokenKeys;
 import io.braid.broker.delegation.TokenKey;
 import io.braid.image.ClusterImage;
 import io.braid.image.DelegationToken;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -35,6 +36,7 @@ final class Credentials implements AuthenticateCallbackHandler {
     /** Kafka's Java client converts a session lifetime to nanoseconds, which overflows for a token that never expires. */
     private static final long MAX_TOKEN_SESSION_MS = TimeUnit.DAYS.toMillis(3650);
 
+    private final NodeRuntime runtime;
     private final Supplier<ClusterImage> image;
     private final ScramMechanism mechanism;
     private final Map<String, ?> options;
@@ -48,16 +50,18 @@ final class Credentials implements AuthenticateCallbackHandler {
      * @param mechanism the SCRAM mechanism; PLAIN instead uses the credential that was set last
      * @param options the JAAS options, where {@code user_NAME} defines a password for PLAIN
      */
-    Credentials(Supplier<ClusterImage> image, ScramMechanism mechanism, Map<String, ?> options) {
-        this(image, mechanism, options, Optional.empty());
+    Credentials(NodeRuntime runtime, Supplier<ClusterImage> image, ScramMechanism mechanism, Map<String, ?> options) {
+        this(runtime, image, mechanism, options, Optional.empty());
     }
 
     /** Creates a handler that also accepts delegation tokens if it has their key. */
     Credentials(
+            NodeRuntime runtime,
             Supplier<ClusterImage> image,
             ScramMechanism mechanism,
             Map<String, ?> options,
             Optional<TokenKey> tokenKey) {
+        this.runtime = runtime;
         this.tokenKey = tokenKey;
         this.image = image;
         this.mechanism = mechanism;
@@ -108,11 +112,11 @@ final class Credentials implements AuthenticateCallbackHandler {
         unchanged = () -> validToken().isPresent();
         callback.scramCredential(key.credential(token.id(), mechanism));
         callback.tokenOwner(token.owner());
-        callback.tokenExpiryTimestamp(Math.min(token.expiryMs(), System.currentTimeMillis() + MAX_TOKEN_SESSION_MS));
+        callback.tokenExpiryTimestamp(Math.min(token.expiryMs(), runtime.wallMs() + MAX_TOKEN_SESSION_MS));
     }
 
     private Optional<DelegationToken> validToken() {
-        return image.get().delegationTokens().valid(user, System.currentTimeMillis());
+        return image.get().delegationTokens().valid(user, runtime.wallMs());
     }
 
     private boolean isCorrect(char[] password) {

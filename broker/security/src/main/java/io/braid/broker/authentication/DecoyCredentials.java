@@ -4,6 +4,7 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -45,15 +47,14 @@ public final class DecoyCredentials {
     private static final int TEXT_SALT_BITS = 130;
 
     private static final Pattern TEXT_SALT = Pattern.compile("[0-9a-z]{20,26}");
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Used until the cluster has its first user; before that, there are no user names to hide. */
-    private static final String LOCAL_SECRET = newSecret();
+    private static final String LOCAL_SECRET = newSecret(new SecureRandom());
 
     private DecoyCredentials() {}
 
     /** Returns the command that stores a secret in a cluster whose users were created by an older release. */
-    public static Optional<Command> missing(ClusterImage image) {
+    public static Optional<Command> missing(NodeRuntime runtime, ClusterImage image) {
         if (!stored(image, SECRET).isEmpty()) {
             return Optional.empty();
         }
@@ -62,15 +63,15 @@ public final class DecoyCredentials {
                 .keySet()
                 .forEach(mechanism -> real.add(Map.entry(
                         mechanism, ScramUsers.credential(image, user, mechanism).orElseThrow()))));
-        return imitate(image, real).map(change -> new Command.AlterConfigs(List.of(change), false));
+        return imitate(runtime, image, real).map(change -> new Command.AlterConfigs(List.of(change), false));
     }
 
     /** Returns the change that makes decoys resemble these credentials; empty if they already do. */
     static Optional<ConfigChange> imitate(
-            ClusterImage image, Collection<Map.Entry<ScramMechanism, ScramCredential>> real) {
+            NodeRuntime runtime, ClusterImage image, Collection<Map.Entry<ScramMechanism, ScramCredential>> real) {
         List<Operation> operations = new ArrayList<>();
         if (!real.isEmpty() && stored(image, SECRET).isEmpty()) {
-            operations.add(append(SECRET, newSecret()));
+            operations.add(append(SECRET, newSecret(runtime.random())));
         }
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             List<String> known = stored(image, mechanism.mechanismName());
@@ -147,9 +148,9 @@ public final class DecoyCredentials {
         return new Operation(ConfigChange.Kind.APPEND, key, value, "");
     }
 
-    private static String newSecret() {
+    private static String newSecret(RandomGenerator random) {
         byte[] secret = new byte[32];
-        RANDOM.nextBytes(secret);
+        random.nextBytes(secret);
         return Base64.getEncoder().encodeToString(secret);
     }
 }

@@ -6,6 +6,7 @@ import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TextFile;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -82,10 +83,10 @@ public final class InitialUsers {
     }
 
     /** Returns the command that creates the users, or empty if there are none or the cluster already has users. */
-    public Optional<Command> missing(ClusterImage image) {
+    public Optional<Command> missing(NodeRuntime runtime, ClusterImage image) {
         return users.isEmpty() || !ScramUsers.all(image).isEmpty()
                 ? Optional.empty()
-                : Optional.of(ScramUsers.alter(image, users));
+                : Optional.of(ScramUsers.alter(runtime, image, users));
     }
 
     private static Map<ScramMechanism, Optional<ScramCredential>> credentials(String user, String text)

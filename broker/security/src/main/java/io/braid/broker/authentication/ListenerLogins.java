@@ -5,6 +5,7 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.delegation.TokenKey;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class ListenerLogins implements AutoCloseable {
         }
     }
 
+    private final NodeRuntime runtime;
     private final ListenerConfig config;
     private final Supplier<ClusterImage> image;
     private final Map<String, Mechanism> mechanisms = new HashMap<>();
@@ -53,7 +55,9 @@ public final class ListenerLogins implements AutoCloseable {
     private Optional<KerberosService> kerberos = Optional.empty();
     private Optional<TokenValidator> tokens = Optional.empty();
 
-    private ListenerLogins(ListenerConfig config, Supplier<ClusterImage> image) throws IOException {
+    private ListenerLogins(NodeRuntime runtime, ListenerConfig config, Supplier<ClusterImage> image)
+            throws IOException {
+        this.runtime = runtime;
         this.config = config;
         this.image = image;
         try {
@@ -74,8 +78,9 @@ public final class ListenerLogins implements AutoCloseable {
      * @param image supplies the latest metadata image
      * @throws IOException with a one-line message if a setting is invalid
      */
-    public static ListenerLogins of(ListenerConfig config, Supplier<ClusterImage> image) throws IOException {
-        return new ListenerLogins(config, image);
+    public static ListenerLogins of(NodeRuntime runtime, ListenerConfig config, Supplier<ClusterImage> image)
+            throws IOException {
+        return new ListenerLogins(runtime, config, image);
     }
 
     /** Returns the mechanisms that are offered to clients. */
@@ -116,7 +121,7 @@ public final class ListenerLogins implements AutoCloseable {
         Map<String, Object> options = plainOptions;
         jaas(PlainSaslServer.PLAIN_MECHANISM).forEach(entry -> options.putAll(entry.getOptions()));
         return () -> {
-            Credentials credentials = new Credentials(image, ScramMechanism.SCRAM_SHA_256, options);
+            Credentials credentials = new Credentials(runtime, image, ScramMechanism.SCRAM_SHA_256, options);
             return new Attempt(new PlainSaslServer(credentials), credentials::user, credentials::unchanged);
         };
     }
@@ -124,7 +129,7 @@ public final class ListenerLogins implements AutoCloseable {
     private Mechanism scram(ScramMechanism mechanism) {
         Optional<TokenKey> tokenKey = TokenKey.of(config.get(DelegationTokenKeys.SECRET));
         return () -> {
-            Credentials credentials = new Credentials(image, mechanism, Map.of(), tokenKey);
+            Credentials credentials = new Credentials(runtime, image, mechanism, Map.of(), tokenKey);
             try {
                 return new Attempt(
                         new ScramSaslServer(mechanism, Map.of(), credentials),
@@ -160,7 +165,7 @@ public final class ListenerLogins implements AutoCloseable {
     private Mechanism oauthBearer() throws IOException {
         Map<String, Object> options = new HashMap<>();
         jaas("OAUTHBEARER").forEach(entry -> options.putAll(entry.getOptions()));
-        TokenValidator validator = new TokenValidator(config, options);
+        TokenValidator validator = new TokenValidator(runtime, config, options);
         tokens = Optional.of(validator);
         return () -> {
             TokenCheck check = new TokenCheck(validator);

@@ -2,6 +2,7 @@ package io.braid.broker.authentication;
 
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  * Thread-safe.
  */
 final class Login {
+    private final NodeRuntime runtime;
     private final String mechanism;
     private final ListenerLogins.Attempt attempt;
     private final Optional<String> before;
@@ -25,7 +27,8 @@ final class Login {
      *
      * @param before the mechanism of the previous authentication, if the client is re-authenticating
      */
-    Login(String mechanism, ListenerLogins.Attempt attempt, Optional<String> before) {
+    Login(NodeRuntime runtime, String mechanism, ListenerLogins.Attempt attempt, Optional<String> before) {
+        this.runtime = runtime;
         this.mechanism = mechanism;
         this.attempt = attempt;
         this.before = before;
@@ -108,7 +111,7 @@ final class Login {
         if (!(endMs instanceof Long endsMs)) {
             return maxMs > 0 ? maxMs : -1;
         }
-        long leftMs = Math.max(0, endsMs - System.currentTimeMillis());
+        long leftMs = Math.max(0, endsMs - runtime.wallMs());
         return maxMs > 0 ? Math.min(maxMs, leftMs) : leftMs;
     }
 }

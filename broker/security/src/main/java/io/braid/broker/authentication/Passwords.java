@@ -4,11 +4,11 @@ import io.braid.broker.access.Identity;
 import io.braid.broker.authentication.FailedLogins.Source;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,11 +36,12 @@ public final class Passwords {
     private static final String HMAC = "HmacSHA256";
     private static final int MAX_CACHED = 1000;
 
+    private final NodeRuntime runtime;
     private final Supplier<ClusterImage> image;
     private final Map<String, ?> jaasOptions;
     private final FailedLogins failures;
     private final LoginQueue queue;
-    private final byte[] secret = new SecureRandom().generateSeed(32);
+    private final byte[] secret = new byte[32];
     /** The number of queued checks for each user and address. */
     private final Map<Source, Integer> queued = new ConcurrentHashMap<>();
 
@@ -58,11 +59,18 @@ public final class Passwords {
      *
      * @param jaasOptions the options of PLAIN, which may define additional users
      */
-    Passwords(Supplier<ClusterImage> image, Map<String, ?> jaasOptions, FailedLogins failures, LoginQueue queue) {
+    Passwords(
+            NodeRuntime runtime,
+            Supplier<ClusterImage> image,
+            Map<String, ?> jaasOptions,
+            FailedLogins failures,
+            LoginQueue queue) {
+        this.runtime = runtime;
         this.image = image;
         this.jaasOptions = jaasOptions;
         this.failures = failures;
         this.queue = queue;
+        runtime.random().nextBytes(secret);
     }
 
     /**
@@ -74,7 +82,7 @@ public final class Passwords {
         byte[] message = ('\0' + user + '\0' + password).getBytes(StandardCharsets.UTF_8);
         ByteBuffer hash = hash(message);
         // A cache hit must not overtake earlier guesses, or a client could guess at the speed of the cache.
-        if (!queued.containsKey(source) && !failures.isDelayed(source, System.nanoTime())) {
+        if (!queued.containsKey(source) && !failures.isDelayed(source, runtime.nowNs())) {
             Optional<Identity> cached = cached(hash);
             if (cached.isPresent()) {
                 return CompletableFuture.completedFuture(cached);
@@ -85,7 +93,7 @@ public final class Passwords {
         try {
             queue.submit(from, message.length, () -> {
                 try {
-                    long startNs = System.nanoTime();
+                    long startNs = runtime.nowNs();
                     respond(source, cached(hash).or(() -> verify(user, message, hash, from)), startNs, result);
                 } catch (RuntimeException | StackOverflowError e) {
                     result.completeExceptionally(e);
@@ -95,7 +103,7 @@ public final class Passwords {
             });
         } catch (RejectedExecutionException e) {
             // The rejection reveals a cache miss, so it counts as a guess.
-            var unused = failures.delayNs(source, false, System.nanoTime());
+            var unused = failures.delayNs(source, false, runtime.nowNs());
             dequeue(source);
             result.completeExceptionally(e);
         }
@@ -114,8 +122,8 @@ public final class Passwords {
         } else if (delayNs.getAsLong() == 0) {
             result.complete(identity);
         } else {
-            long leftNs = startNs + delayNs.getAsLong() - System.nanoTime();
-            CompletableFuture.delayedExecutor(leftNs, TimeUnit.NANOSECONDS, Runnable::run)
+            long leftNs = startNs + delayNs.getAsLong() - runtime.nowNs();
+            runtime.delayed(leftNs, TimeUnit.NANOSECONDS)
                     .execute(() -> result.complete(identity.filter(Passwords::isValid)));
         }
     }
@@ -131,7 +139,7 @@ public final class Passwords {
     }
 
     private Optional<Identity> verify(String user, byte[] message, ByteBuffer hash, InetAddress from) {
-        Credentials credentials = new Credentials(image, ScramMechanism.SCRAM_SHA_256, jaasOptions);
+        Credentials credentials = new Credentials(runtime, image, ScramMechanism.SCRAM_SHA_256, jaasOptions);
         try {
             new PlainSaslServer(credentials).evaluateResponse(message);
         } catch (SaslAuthenticationException e) {

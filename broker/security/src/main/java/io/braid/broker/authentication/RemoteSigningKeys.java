@@ -1,6 +1,6 @@
 package io.braid.broker.authentication;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.URL;
 import java.util.List;
@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
 import org.jose4j.http.Get;
@@ -35,30 +34,31 @@ public final class RemoteSigningKeys implements SigningKeys {
     /** The interval between successful fetches, and the initial and maximum backoff after a failure. */
     record Schedule(long refreshMs, long backoffMs, long maxBackoffMs) {}
 
+    private final NodeRuntime runtime;
     private final URL url;
     private final Schedule schedule;
     private final Get get = new Get();
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, new DefaultThreadFactory("braid-signing-keys", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread;
     private volatile List<JsonWebKey> keys = List.of();
     private long backoffMs; // owned by the thread
 
     // Guarded by this.
     private Future<?> nextFetch;
     private CompletableFuture<Void> requested; // null while no login waits for the next fetch
-    private long lastFetchNs = System.nanoTime();
+    private long lastFetchNs;
 
     /** Starts the first fetch without waiting for it. */
-    RemoteSigningKeys(URL url, Optional<SSLSocketFactory> tls, Schedule schedule) {
+    RemoteSigningKeys(NodeRuntime runtime, URL url, Optional<SSLSocketFactory> tls, Schedule schedule) {
+        this.runtime = runtime;
         this.url = url;
         this.schedule = schedule;
+        this.thread = NodeRuntime.discarding(runtime.scheduler("braid-signing-keys"));
+        this.lastFetchNs = runtime.nowNs();
         tls.ifPresent(get::setSslSocketFactory);
         get.setConnectTimeout(TIMEOUT_MS);
         get.setReadTimeout(TIMEOUT_MS);
         get.setRetries(0);
         get.setResponseBodySizeLimit(MAX_RESPONSE_CHARS);
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         fetchAfter(0);
     }
 
@@ -71,8 +71,8 @@ public final class RemoteSigningKeys implements SigningKeys {
     @Override
     public synchronized Optional<CompletableFuture<Void>> refresh() {
         if (requested == null) {
-            requested = new CompletableFuture<Void>().completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            fetchAfter(MIN_REFRESH_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastFetchNs));
+            requested = runtime.completeOnTimeout(new CompletableFuture<Void>(), null, TIMEOUT_MS);
+            fetchAfter(MIN_REFRESH_INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(runtime.nowNs() - lastFetchNs));
         }
         return Optional.of(requested);
     }
@@ -89,7 +89,7 @@ public final class RemoteSigningKeys implements SigningKeys {
         synchronized (this) {
             waiting = requested;
             requested = null;
-            lastFetchNs = System.nanoTime();
+            lastFetchNs = runtime.nowNs();
         }
         long delayMs = load();
         synchronized (this) {

@@ -1,5 +1,6 @@
 package io.braid.broker.authentication;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Handles SaslHandshake, in which a client chooses a mechanism, and SaslAuthenticate, which carries the mechanism's
  * messages. Clients use them to authenticate, and to re-authenticate before the session expires (KIP-368). Thread-safe.
  */
-public final class SaslHandlers implements AutoCloseable {
+public final class SaslHandlers implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(SaslHandlers.class);
 
     /** From this version on, SASL messages are wrapped in SaslAuthenticate requests instead of being sent raw. */
@@ -58,17 +59,11 @@ public final class SaslHandlers implements AutoCloseable {
         this.listeners = Map.copyOf(listeners);
         this.failures = new FailedLogins(failureDelayMs);
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-        checkers = new ThreadPoolExecutor(
-                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), runnable -> {
-                    Thread thread = new Thread(runnable, "braid-login");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        checkers.allowCoreThreadTimeOut(true);
+        checkers = metadata.runtime().pool("braid-login", threads, 30, new LinkedBlockingQueue<>());
         Map<String, Object> options = new HashMap<>();
         listeners.values().forEach(logins -> options.putAll(logins.plainOptions()));
         queue = new LoginQueue(checkers);
-        passwords = new Passwords(metadata::image, options, failures, queue);
+        passwords = new Passwords(metadata.runtime(), metadata::image, options, failures, queue);
     }
 
     /**
@@ -81,7 +76,7 @@ public final class SaslHandlers implements AutoCloseable {
         for (Listener listener : config.listeners().clients()) {
             ListenerConfig settings = ListenerConfig.of(config.values(), listener);
             if (settings.hasSasl()) {
-                listeners.put(listener.name(), ListenerLogins.of(settings, metadata::image));
+                listeners.put(listener.name(), ListenerLogins.of(metadata.runtime(), settings, metadata::image));
             }
         }
         return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata);
@@ -92,6 +87,7 @@ public final class SaslHandlers implements AutoCloseable {
         return passwords;
     }
 
+    @Override
     public void addTo(HandlerTable.Builder builder) {
         // Librdkafka authenticates only if all versions are advertised.
         builder.kafka(ApiKeys.SASL_HANDSHAKE, this::handshake);
@@ -132,7 +128,8 @@ public final class SaslHandlers implements AutoCloseable {
                 request.close("re-authentication requires SaslHandshake version 1 or later");
                 return;
             }
-            connection.put(new Login(mechanism, logins.begin(mechanism), before.map(Login::mechanism)));
+            connection.put(
+                    new Login(metadata.runtime(), mechanism, logins.begin(mechanism), before.map(Login::mechanism)));
             if (request.apiVersion() < FIRST_HANDSHAKE_WITH_REQUESTS) {
                 connection.awaitBareLogin();
             }
@@ -157,7 +154,11 @@ public final class SaslHandlers implements AutoCloseable {
         if (token.length > maxBytes) { // an authenticated connection accepts much larger requests
             String problem = "the SASL message has " + token.length + " bytes, which exceeds "
                     + SaslKeys.MAX_RECEIVE_SIZE.name() + "=" + maxBytes;
-            reject(request, login.get(), new ExplainedFailureException(problem), System.nanoTime());
+            reject(
+                    request,
+                    login.get(),
+                    new ExplainedFailureException(problem),
+                    metadata.runtime().nowNs());
             return;
         }
         checkAfter(CompletableFuture.completedFuture(null), request, login.get(), token);
@@ -178,7 +179,7 @@ public final class SaslHandlers implements AutoCloseable {
             request.close("the client has disconnected");
             return;
         }
-        long startNs = System.nanoTime();
+        long startNs = metadata.runtime().nowNs();
         try {
             byte[] reply = login.evaluate(token);
             SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(reply);
@@ -207,7 +208,9 @@ public final class SaslHandlers implements AutoCloseable {
         long sessionMs = login.sessionMs(listeners.get(request.listener()).maxSessionMs(login.mechanism()));
         request.connection().put(new TokenSession(login.usedDelegationToken()));
         request.connection()
-                .logIn(principal, sessionMs < 0 ? 0 : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(sessionMs));
+                .logIn(
+                        principal,
+                        sessionMs < 0 ? 0 : metadata.runtime().nowNs() + TimeUnit.MILLISECONDS.toNanos(sessionMs));
         request.reply(response.setSessionLifetimeMs(Math.max(0, sessionMs)));
     }
 
@@ -255,7 +258,7 @@ public final class SaslHandlers implements AutoCloseable {
             request.close(FailedLogins.TOO_MANY);
             return;
         }
-        long delayNs = startNs + delay.getAsLong() - System.nanoTime();
+        long delayNs = startNs + delay.getAsLong() - metadata.runtime().nowNs();
         if (delayNs <= 0) {
             action.run();
             return;

@@ -4,6 +4,7 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,10 @@ public final class ScramUsers {
      * Returns the command that stores the given credentials and deletes those given as an empty {@code Optional}. The
      * command's result starts with one item per user.
      */
-    static Command alter(ClusterImage image, Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
+    static Command alter(
+            NodeRuntime runtime,
+            ClusterImage image,
+            Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         List<ConfigChange> changes = new ArrayList<>();
         List<Map.Entry<ScramMechanism, ScramCredential>> added = new ArrayList<>();
         users.forEach((user, credentials) -> {
@@ -104,7 +108,7 @@ public final class ScramUsers {
         users.forEach((user, credentials) -> latestAfter(credentials)
                 .ifPresent(
                         operation -> changes.add(new ConfigChange(LATEST_RESOURCE, user, false, List.of(operation)))));
-        DecoyCredentials.imitate(image, added).ifPresent(changes::add);
+        DecoyCredentials.imitate(runtime, image, added).ifPresent(changes::add);
         return new Command.AlterConfigs(changes, false);
     }
 

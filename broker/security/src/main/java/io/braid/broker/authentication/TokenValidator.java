@@ -3,6 +3,7 @@ package io.braid.broker.authentication;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.SaslKeys;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -48,7 +49,7 @@ final class TokenValidator implements AutoCloseable {
      * @param jaasOptions may configure TLS to the JWKS server
      * @throws IOException with a one-line message if a setting is invalid
      */
-    TokenValidator(ListenerConfig config, Map<String, Object> jaasOptions) throws IOException {
+    TokenValidator(NodeRuntime runtime, ListenerConfig config, Map<String, Object> jaasOptions) throws IOException {
         String url = config.get(SaslKeys.JWKS_URL, MECHANISM);
         String issuer = config.get(SaslKeys.ISSUER, MECHANISM);
         List<String> audience = config.get(SaslKeys.AUDIENCE, MECHANISM);
@@ -58,7 +59,7 @@ final class TokenValidator implements AutoCloseable {
         userClaim = config.get(SaslKeys.SUBJECT_CLAIM, MECHANISM);
         scopeClaim = config.get(SaslKeys.SCOPE_CLAIM, MECHANISM);
         try {
-            keys = open(url, config, jaasOptions);
+            keys = open(runtime, url, config, jaasOptions);
         } catch (IOException e) {
             throw new IOException(
                     config.problem(SaslKeys.JWKS_URL, e.getMessage()).message(), e);
@@ -83,7 +84,8 @@ final class TokenValidator implements AutoCloseable {
         }
     }
 
-    private static SigningKeys open(String address, ListenerConfig config, Map<String, Object> jaasOptions)
+    private static SigningKeys open(
+            NodeRuntime runtime, String address, ListenerConfig config, Map<String, Object> jaasOptions)
             throws IOException {
         try {
             URI uri = new URI(address);
@@ -97,6 +99,7 @@ final class TokenValidator implements AutoCloseable {
             URL url = uri.toURL();
             JaasOptionsUtils tls = new JaasOptionsUtils(jaasOptions);
             return new RemoteSigningKeys(
+                    runtime,
                     url,
                     tls.shouldCreateSSLSocketFactory(url)
                             ? Optional.of(tls.createSSLSocketFactory())

@@ -1,5 +1,6 @@
 package io.braid.broker.delegation;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DelegationTokenKeys;
 import io.braid.broker.handler.MetadataSource;
@@ -15,22 +16,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes expired tokens from the metadata. Only the running broker with the lowest id does so. Thread-safe. */
-public final class ExpiredTokens {
+public final class ExpiredTokens implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiredTokens.class);
     private static final int MAX_PER_COMMAND = 10_000;
 
     private final int brokerId;
     private final MetadataSource metadata;
+    private final long intervalMs;
     private final AtomicBoolean deleting = new AtomicBoolean();
 
-    public ExpiredTokens(int brokerId, MetadataSource metadata) {
+    public ExpiredTokens(int brokerId, MetadataSource metadata, ConfigValues config) {
         this.brokerId = brokerId;
         this.metadata = metadata;
+        this.intervalMs = config.get(DelegationTokenKeys.EXPIRY_CHECK_INTERVAL_MS);
     }
 
-    public void schedule(Scheduler scheduler, ConfigValues config) {
-        scheduler.every(
-                config.get(DelegationTokenKeys.EXPIRY_CHECK_INTERVAL_MS), () -> delete(System.currentTimeMillis()));
+    @Override
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(intervalMs, () -> delete(metadata.runtime().wallMs()));
     }
 
     void delete(long nowMs) {

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
@@ -41,7 +40,13 @@ public final class TokenHandlers {
     public TokenHandlers(ConfigValues config, MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.service = TokenKey.of(config.get(DelegationTokenKeys.SECRET))
                 .map(key -> new TokenService(
-                        key, config, metadata, authorizer, background, System::currentTimeMillis, Uuid::randomUuid));
+                        key,
+                        config,
+                        metadata,
+                        authorizer,
+                        background,
+                        metadata.runtime()::wallMs,
+                        metadata.runtime()::randomUuid));
         this.background = background;
     }
 

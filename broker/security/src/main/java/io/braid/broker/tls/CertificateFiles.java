@@ -1,5 +1,6 @@
 package io.braid.broker.tls;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,7 +8,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,13 +38,9 @@ public final class CertificateFiles implements AutoCloseable {
     private final ScheduledExecutorService scheduler;
     private final Duration interval;
 
-    public CertificateFiles(Duration interval) {
+    public CertificateFiles(NodeRuntime runtime, Duration interval) {
         this.interval = interval;
-        this.scheduler = Executors.newSingleThreadScheduledExecutor(runnable -> {
-            Thread thread = new Thread(runnable, "braid-certificates");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.scheduler = runtime.scheduler("braid-certificates");
     }
 
     /**

@@ -12,6 +12,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,19 +35,20 @@ class CredentialsTest {
 
     private final TestMetadata metadata = new TestMetadata();
     private final List<Runnable> tasks = new ArrayList<>();
-    private final Passwords passwords =
-            new Passwords(metadata::image, Map.of(), new FailedLogins(0), new LoginQueue(tasks::add));
+    private final Passwords passwords = new Passwords(
+            NodeRuntime.SYSTEM, metadata::image, Map.of(), new FailedLogins(0), new LoginQueue(tasks::add));
 
     private void set(String user, String password, ScramMechanism... mechanisms) throws Exception {
         Map<ScramMechanism, Optional<ScramCredential>> changes = new EnumMap<>(ScramMechanism.class);
         for (ScramMechanism mechanism : mechanisms) {
             changes.put(mechanism, Optional.of(new ScramFormatter(mechanism).generateCredential(password, 4096)));
         }
-        metadata.apply(ScramUsers.alter(metadata.image(), Map.of(user, changes)));
+        metadata.apply(ScramUsers.alter(NodeRuntime.SYSTEM, metadata.image(), Map.of(user, changes)));
     }
 
     private void delete(String user, ScramMechanism mechanism) {
-        metadata.apply(ScramUsers.alter(metadata.image(), Map.of(user, Map.of(mechanism, Optional.empty()))));
+        metadata.apply(ScramUsers.alter(
+                NodeRuntime.SYSTEM, metadata.image(), Map.of(user, Map.of(mechanism, Optional.empty()))));
     }
 
     private Optional<Identity> check(String user, String password) {
@@ -126,8 +128,8 @@ class CredentialsTest {
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = Map.of(
                 "admin",
                 Map.of(SCRAM_SHA_256, Optional.of(new ScramFormatter(SCRAM_SHA_256).generateCredential("x", 4096))));
-        Command first = ScramUsers.alter(metadata.image(), users);
-        Command second = ScramUsers.alter(metadata.image(), users);
+        Command first = ScramUsers.alter(NodeRuntime.SYSTEM, metadata.image(), users);
+        Command second = ScramUsers.alter(NodeRuntime.SYSTEM, metadata.image(), users);
         TestMetadata other = new TestMetadata();
         other.apply(second);
         metadata.apply(first);
@@ -142,16 +144,19 @@ class CredentialsTest {
 
     @Test
     void decoysResembleTheUsersOfAnOlderRelease() {
-        assertThat(DecoyCredentials.missing(metadata.image())).isEmpty();
+        assertThat(DecoyCredentials.missing(NodeRuntime.SYSTEM, metadata.image()))
+                .isEmpty();
         byte[] key = new byte[32];
         Command.AlterConfigs alter = (Command.AlterConfigs) ScramUsers.alter(
+                NodeRuntime.SYSTEM,
                 metadata.image(),
                 Map.of(
                         "a", Map.of(SCRAM_SHA_256, Optional.of(new ScramCredential(new byte[100], key, key, 8192))),
                         "b", Map.of(SCRAM_SHA_256, Optional.of(new ScramCredential(new byte[16], key, key, 5000)))));
         metadata.apply(new Command.AlterConfigs(alter.changes().subList(0, 2), false));
 
-        metadata.apply(DecoyCredentials.missing(metadata.image()).orElseThrow());
+        metadata.apply(
+                DecoyCredentials.missing(NodeRuntime.SYSTEM, metadata.image()).orElseThrow());
 
         Set<String> shapes = new HashSet<>();
         for (int i = 0; i < 100; i++) {
@@ -159,7 +164,8 @@ class CredentialsTest {
             shapes.add(decoy.iterations() + " iterations, " + decoy.salt().length + " bytes");
         }
         assertThat(shapes).containsExactlyInAnyOrder("8192 iterations, 100 bytes", "5000 iterations, 16 bytes");
-        assertThat(DecoyCredentials.missing(metadata.image())).isEmpty();
+        assertThat(DecoyCredentials.missing(NodeRuntime.SYSTEM, metadata.image()))
+                .isEmpty();
     }
 
     private static String salt(ClusterImage image, String user, ScramMechanism mechanism) {

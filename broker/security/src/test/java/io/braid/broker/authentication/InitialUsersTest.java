@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class InitialUsersTest {
 
         Command created = read("alice=SCRAM-SHA-512=[" + stored
                         + "]\nbob=SCRAM-SHA-256=[iterations=5000,password=a=b,c]\n")
-                .missing(ClusterImage.EMPTY)
+                .missing(NodeRuntime.SYSTEM, ClusterImage.EMPTY)
                 .orElseThrow();
 
         assertThat(((Command.AlterConfigs) created).changes())

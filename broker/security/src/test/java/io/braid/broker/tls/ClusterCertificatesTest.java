@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.tls.CertificateAuthority.Identity;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ class ClusterCertificatesTest {
     private static String problem(Path key, Path certificate, Path authority) throws ConfigException {
         NodeConfig config = NodeConfig.parse(
                 Map.of(KEY, key.toString(), CERTIFICATE, certificate.toString(), AUTHORITY, authority.toString()));
-        try (CertificateFiles files = new CertificateFiles(CertificateFiles.INTERVAL)) {
+        try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
             ClusterTls.of(config, files);
             return "";
         } catch (IOException e) {

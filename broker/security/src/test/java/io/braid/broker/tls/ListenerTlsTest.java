@@ -8,6 +8,7 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
 import io.braid.broker.tls.CertificateAuthority.Identity;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -200,7 +201,7 @@ class ListenerTlsTest {
         NodeConfig config = NodeConfig.parse(texts);
         ListenerConfig listener =
                 ListenerConfig.of(config.values(), config.listeners().clients().get(0));
-        try (CertificateFiles files = new CertificateFiles(CertificateFiles.INTERVAL)) {
+        try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
             assertThat(ListenerTls.contexts(listener, files).get().isServer()).isTrue();
             return "";
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.protocol.network.MutualTls;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSsl;
@@ -158,7 +159,7 @@ class TlsProfileTest {
             texts.put(settings[i], settings[i + 1]);
         }
         NodeConfig config = NodeConfig.parse(texts);
-        try (CertificateFiles files = new CertificateFiles(CertificateFiles.INTERVAL)) {
+        try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
             return ListenerTls.contexts(
                             ListenerConfig.of(
                                     config.values(),

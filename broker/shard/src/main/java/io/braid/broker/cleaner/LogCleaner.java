@@ -1,5 +1,7 @@
 package io.braid.broker.cleaner;
 
+import io.braid.broker.component.Component;
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.shard.Shards;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
@@ -22,10 +24,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Scans the shards in turn and compacts eligible partitions, one pass at a time per node. A pass reads an immutable
- * snapshot of a log and writes new files alongside it; only the result is installed on the shard thread. {@link #start}
+ * snapshot of a log and writes new files alongside it; only the result is installed on the shard thread. {@link #schedule}
  * and {@link #close} are called by the thread that starts and stops the node.
  */
-public final class LogCleaner implements AutoCloseable {
+public final class LogCleaner implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
     private static final long SNAPSHOT_TIMEOUT_MS = 5000;
 
@@ -83,7 +85,8 @@ public final class LogCleaner implements AutoCloseable {
         return stop.await(nanos, TimeUnit.NANOSECONDS);
     }
 
-    public void start() {
+    @Override
+    public void schedule(Scheduler scheduler) {
         if (config.enabled()) {
             thread.start();
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.cleaner;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.SurvivorsRequest;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Lists the records that compaction has kept in the partitions that this broker leads. Thread-safe and non-blocking. */
-public final class SurvivorReads {
+public final class SurvivorReads implements Component {
     private static final int PAGE_BYTES = 1 << 20;
 
     /** Limits a response to 2 MiB. */
@@ -36,6 +37,7 @@ public final class SurvivorReads {
         this.readers = readers;
     }
 
+    @Override
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {

@@ -1,5 +1,6 @@
 package io.braid.broker.empty;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
@@ -52,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * <p>Before a topic is deleted, each of its shards <em>closes</em> it, that is, stops accepting writes for it. If the
  * deletion is canceled, the shards <em>reopen</em> the topic and accept writes again.
  */
-public final class EmptyTopics implements AutoCloseable {
+public final class EmptyTopics implements AutoCloseable, Component {
     /** The interval at which {@link #poll} must be called. */
     public static final long POLL_MS = 1000;
 
@@ -76,6 +77,7 @@ public final class EmptyTopics implements AutoCloseable {
     private final MetadataSource metadata;
     private final Shards shards;
     private final PeerCalls peers;
+    private final boolean deleteEnabled;
     private final LongSupplier clockMs;
     private final ThreadPoolExecutor thread;
 
@@ -102,7 +104,14 @@ public final class EmptyTopics implements AutoCloseable {
      *
      * @param clockMs a monotonic clock
      */
-    public EmptyTopics(int brokerId, MetadataSource metadata, Shards shards, PeerCalls peers, LongSupplier clockMs) {
+    public EmptyTopics(
+            int brokerId,
+            MetadataSource metadata,
+            Shards shards,
+            PeerCalls peers,
+            LongSupplier clockMs,
+            boolean deleteEnabled) {
+        this.deleteEnabled = deleteEnabled;
         this.runtime = shards.runtime();
         this.thread = NodeRuntime.discarding(runtime.pool("braid-empty-topics", 1, 10, new SynchronousQueue<>()));
         this.brokerId = brokerId;
@@ -125,12 +134,16 @@ public final class EmptyTopics implements AutoCloseable {
         }
     }
 
+    @Override
     public void addTo(PeerHandlers peerHandlers) {
         peerHandlers.register(this::handle, ReplicationApis.EMPTY_TOPICS);
     }
 
+    @Override
     public void schedule(Scheduler scheduler) {
-        scheduler.every(POLL_MS, this::poll);
+        if (deleteEnabled) {
+            scheduler.every(POLL_MS, this::poll);
+        }
     }
 
     /** Starts a round if one is due and none is running. Does not block, and may be called from any thread. */

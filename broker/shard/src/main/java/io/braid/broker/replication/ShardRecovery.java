@@ -1,5 +1,6 @@
 package io.braid.broker.replication;
 
+import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Recovers shards whose ISR is empty: queries their replicas, and submits the result of the {@link LogComparison} to
  * the controllers. Each shard has at most one attempt in flight, which is repeated until it has a leader. Thread-safe.
  */
-public final class ShardRecovery {
+public final class ShardRecovery implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRecovery.class);
     private static final long INTERVAL_MS = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -44,6 +45,7 @@ public final class ShardRecovery {
         this.peers = peers;
     }
 
+    @Override
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
@@ -60,6 +62,7 @@ public final class ShardRecovery {
     }
 
     /** Starts the periodic check. Call once the broker is serving. */
+    @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this::poll);
     }

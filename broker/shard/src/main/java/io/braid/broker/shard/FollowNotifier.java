@@ -1,27 +1,19 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ShardAssignment;
+import java.util.function.Supplier;
 
 /**
  * Notifies the replication layer when a metadata image changes the leader that this broker follows for a shard.
- * {@link #onAssignment} is called in image order by one thread at a time, and {@link #acked} is called by shard threads.
+ * {@link #onAssignment} is called in image order by one thread at a time.
  */
 final class FollowNotifier {
     private final int brokerId;
-    private volatile FollowListener listener = new NobodyFollows();
+    private final Supplier<FollowListener> listener;
 
-    FollowNotifier(int brokerId) {
+    FollowNotifier(int brokerId, Supplier<FollowListener> listener) {
         this.brokerId = brokerId;
-    }
-
-    void listener(FollowListener newListener) {
-        listener = newListener;
-    }
-
-    /** Reports that more of a log is as durable as the {@code flush} setting requires. */
-    void acked(FollowerPosition position) {
-        listener.acked(position);
+        this.listener = listener;
     }
 
     /**
@@ -39,19 +31,10 @@ final class FollowNotifier {
                     && before.leaderEpoch() == now.leaderEpoch()
                     && before.inSync().contains(brokerId) == inSync;
             if (!same) {
-                listener.follow(now.shardId(), now.leader(), now.leaderEpoch(), inSync);
+                listener.get().follow(now.shardId(), now.leader(), now.leaderEpoch(), inSync);
             }
         } else if (followed) {
-            listener.unfollow(now.shardId());
+            listener.get().unfollow(now.shardId());
         }
-    }
-
-    /** The listener of a broker without a replication layer. */
-    private static final class NobodyFollows implements FollowListener {
-        @Override
-        public void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync) {}
-
-        @Override
-        public void unfollow(int shardId) {}
     }
 }

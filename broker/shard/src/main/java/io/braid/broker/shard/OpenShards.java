@@ -1,11 +1,8 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.move.MoveEnvironment;
-import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
-import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -20,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +42,6 @@ final class OpenShards {
     private final ExecutorService background;
     private final ExecutorService rowReaders;
     private final ExecutorService moveReaders;
-    private volatile MoveEnvironment moves;
     private final Map<Integer, ShardHost> hosts = new ConcurrentHashMap<>();
 
     /** An action that runs on a shard's thread. */
@@ -59,20 +55,15 @@ final class OpenShards {
         void run(ShardHost host, long nowMs);
     }
 
-    /**
-     * Creates the threads without starting them.
-     *
-     * @param acked see {@link FollowListener#acked}
-     */
+    /** Creates the threads without starting them. */
     OpenShards(
             NodeRuntime runtime,
             ReplicaConfig replicaConfig,
             LogDirectories directories,
             int shardThreads,
             InSyncProposer proposer,
-            Consumer<FollowerPosition> acked,
             ShardEvents events,
-            TransactionJoins transactions) {
+            Supplier<ShardServices> services) {
         this.runtime = runtime;
         this.flushThread = new FlushThread(runtime, "braid-flush");
         this.background = runtime.pool("braid-log-background", 2);
@@ -88,12 +79,12 @@ final class OpenShards {
                 flushThread,
                 background,
                 proposer,
-                acked,
+                position -> services.get().following().acked(position),
                 events,
-                transactions,
+                join -> services.get().transactions().join(join),
                 new OpenTransactionLimit(),
                 new StateCounters(),
-                () -> moves,
+                () -> services.get().moves(),
                 moveReaders);
     }
 
@@ -103,10 +94,6 @@ final class OpenShards {
 
     StateCounters counters() {
         return context.counters();
-    }
-
-    void onMoves(MoveEnvironment environment) {
-        moves = environment;
     }
 
     void start() {

@@ -1,14 +1,10 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
-import io.braid.broker.transaction.Join;
-import io.braid.broker.transaction.Joined;
-import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ClusterImage;
 import io.braid.image.Location;
 import io.braid.log.SharedLog;
@@ -70,7 +66,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     private final ShardReplication replication;
     private final ShardRebuilds rebuilds;
     private final RemoteScans remoteScans;
-    private volatile TransactionJoins transactions = Shards::withoutTransactions;
+    private volatile ShardServices services;
 
     /**
      * Creates the shards and starts their threads.
@@ -88,10 +84,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         this.remoteScans = new RemoteScans(runtime);
         this.directories = directories;
         int brokerId = replicaConfig.brokerId();
-        this.following = new FollowNotifier(brokerId);
+        this.following = new FollowNotifier(brokerId, () -> services.following());
         this.offline = new OfflineShards(runtime, brokerId, proposer);
-        this.open = new OpenShards(
-                runtime, replicaConfig, directories, shardThreads, proposer, following::acked, events, this::join);
+        this.open = new OpenShards(runtime, replicaConfig, directories, shardThreads, proposer, events, () -> services);
         this.assigned = new AssignedShards(brokerId, directories, open, following, offline);
         this.replication = new ShardReplication(directories, open, assigned);
         this.rebuilds = new ShardRebuilds(runtime, open, assigned, open.counters());
@@ -124,21 +119,13 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return open;
     }
 
-    private CompletableFuture<Joined> join(Join request) {
-        return transactions.join(request);
-    }
-
-    /** Rejects joins on a broker that has no access to a transaction coordinator. */
-    private static CompletableFuture<Joined> withoutTransactions(Join request) {
-        return CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
-    }
-
     /**
      * Opens and recovers all shards on disk, up to {@code threads} at a time. Blocks until all are open.
      *
      * @throws IOException if a shard cannot be opened
      */
-    public void recover(int threads) throws IOException {
+    public void recover(ShardServices services, int threads) throws IOException {
+        this.services = services;
         open.recover(threads);
     }
 
@@ -152,24 +139,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         }
         offline.tick(runtime.wallMs());
         rebuilds.poll();
-    }
-
-    /** Sets the listener for changes of the followed leader. Must be called before the first image is applied. */
-    public void onFollowing(FollowListener listener) {
-        following.listener(listener);
-    }
-
-    /**
-     * Sets the coordinator that shards contact before they accept the first batch of a transaction. Must be called
-     * before {@link #recover}.
-     */
-    public void onTransactions(TransactionJoins joins) {
-        transactions = joins;
-    }
-
-    /** Sets the services for partition moves. Must be called before {@link #recover}. */
-    public void onMoves(MoveEnvironment environment) {
-        open.onMoves(environment);
     }
 
     /** Runs a step on a shard's moves. Returns false if the shard is not on this broker or its queue is full. Any thread. */

@@ -140,7 +140,7 @@ class ClosedTopicsTest {
     @Test
     void batchThatWaitsForTheCoordinatorIsRejectedAfterItsTopicWasDeleted() throws Exception {
         CompletableFuture<Joined> joined = new CompletableFuture<>();
-        brokers.leader.onTransactions(join -> joined);
+        brokers.joined = joined;
         PartitionAppend batch = TestBatches.transactional(0, 0, 0, 1, 0).fencedBy(fence());
         CompletableFuture<Errors> done = new CompletableFuture<>();
         TransactionalWriter writer = new TransactionalWriter("t", TestBatches.PRODUCER, (short) 0, false);

@@ -9,6 +9,7 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.broker.transaction.Joined;
 import io.braid.controller.Command;
 import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
@@ -61,6 +62,9 @@ final class TwoBrokers implements AutoCloseable {
     Shards leader;
     Shards follower;
     int shard;
+    volatile CompletableFuture<Joined> joined =
+            CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
+    private final int firstFollowerId;
 
     TwoBrokers(Path dir) throws Exception {
         this.dir = dir;
@@ -75,18 +79,8 @@ final class TwoBrokers implements AutoCloseable {
         ShardImage image = controller.image().shards().get(0);
         shard = image.id();
         leader = shards[image.leader()];
-        follower = shards[3 - image.leader()];
-        follower.onFollowing(new FollowListener() {
-            @Override
-            public void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync) {
-                followed.add("follow " + (leaderId == image.leader()) + " " + inSync);
-            }
-
-            @Override
-            public void unfollow(int shardId) {
-                followed.add("unfollow");
-            }
-        });
+        firstFollowerId = 3 - image.leader();
+        follower = shards[firstFollowerId];
         apply();
     }
 
@@ -145,7 +139,24 @@ final class TwoBrokers implements AutoCloseable {
                 1,
                 controller::submit,
                 ShardEvents.NONE);
-        created.onMoves(new WithoutMoves());
+        FollowListener following = new FollowListener() {
+            @Override
+            public void follow(int shardId, int leaderId, int leaderEpoch, boolean inSync) {
+                note("follow " + (leaderId == 3 - id) + " " + inSync);
+            }
+
+            @Override
+            public void unfollow(int shardId) {
+                note("unfollow");
+            }
+
+            private void note(String event) {
+                if (id == firstFollowerId) {
+                    followed.add(event);
+                }
+            }
+        };
+        created.recover(new ShardServices(join -> joined, new WithoutMoves(), following), 1);
         return created;
     }
 

@@ -43,7 +43,8 @@ class UndecidedDeletionTest {
                     lagging(brokers),
                     brokers.leader,
                     (broker, api, request, timeout) -> CompletableFuture.failedFuture(new AssertionError(request)),
-                    this::nowMs)) {
+                    this::nowMs,
+                    true)) {
                 // A round reads the clock at most twice, so the round of the decision has ended after three reads.
                 TwoBrokers.WAIT.until(() -> {
                     emptyTopics.poll();

@@ -66,7 +66,7 @@ final class BackupAttempt {
         PointIndex index = PointIndex.list(store, id.clusterId());
         Set<String> suspects = Damage.suspects(store, index);
         // A later loss changes a leader epoch, which fails the cut.
-        LostRecords.hold(store, index, leaders);
+        LostRecords.hold(metadata.runtime(), store, index, leaders);
         // Commits are held only if the brokers and the store have just responded.
         leaders.perform(Step.CHECK, PointLeaders.STEP_TIMEOUT);
         store.put(id.startedKey(), ObjectStore.Content.of(new byte[0]));
@@ -80,8 +80,9 @@ final class BackupAttempt {
             List<ShardBackup> shards = leaders.collect(Step.UPLOAD, UPLOAD_TIMEOUT, ShardBackup::read);
             shards.sort(Comparator.comparingInt(ShardBackup::shardId));
             requireStored(shards);
-            Damage damage = new Damage(store, id);
-            Parallel.forEach(CHECK_THREADS, shards, shard -> damage.checkArchive(shard, suspects::contains));
+            Damage damage = new Damage(metadata.runtime(), store, id);
+            Parallel.forEach(
+                    metadata.runtime(), CHECK_THREADS, shards, shard -> damage.checkArchive(shard, suspects::contains));
             if (!damage.isEmpty()) {
                 damage.save();
             }

@@ -43,7 +43,8 @@ record BackupHandler(Backups.Node node, Executor thread, Operation operation)
                     Errors.INVALID_REQUEST,
                     Hold.checkName(request.hold()).orElseThrow());
         }
-        if (request.untilMs() != BackupRequest.RELEASE && request.untilMs() <= System.currentTimeMillis()) {
+        if (request.untilMs() != BackupRequest.RELEASE
+                && request.untilMs() <= node.runtime().wallMs()) {
             return rejected(
                     request,
                     Errors.INVALID_REQUEST,

@@ -15,6 +15,7 @@ import io.braid.log.catalog.Catalog;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,8 @@ final class BackupParticipant implements AutoCloseable {
     private static final int UPLOAD_THREADS = 2;
 
     private record Cuts(long startedNs, List<CompletableFuture<ShardCut>> shards, AtomicBoolean uploading) {
-        long ageMs() {
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs);
+        long ageMs(NodeClock clock) {
+            return TimeUnit.NANOSECONDS.toMillis(clock.nowNs() - startedNs);
         }
     }
 
@@ -88,7 +89,7 @@ final class BackupParticipant implements AutoCloseable {
                 cuts == null || cuts.uploading().getAndSet(true)
                         ? discarded()
                         : Futures.all(cuts.shards())
-                                .thenApplyAsync(shards -> upload(id, cuts, shards), Parallel::start);
+                                .thenApplyAsync(shards -> upload(id, cuts, shards), Parallel.threads(node.runtime()));
             case HISTORY ->
                 Futures.all(request.shards().stream()
                                 .map(shard -> ShardCut.history(node.shards(), shard.id(), shard.leaderEpoch()))
@@ -98,7 +99,7 @@ final class BackupParticipant implements AutoCloseable {
             case ABANDON -> {
                 request.shards().forEach(shard -> node.shards().moves(shard.id(), ShardMoves::yieldToBackup));
                 if (cuts != null) {
-                    Parallel.start(() -> discard(id));
+                    Parallel.threads(node.runtime()).execute(() -> discard(id));
                 }
                 yield CompletableFuture.completedFuture(new BackupStepResponse());
             }
@@ -110,7 +111,7 @@ final class BackupParticipant implements AutoCloseable {
             return busy();
         }
         Cuts cuts = new Cuts(
-                System.nanoTime(),
+                node.runtime().nowNs(),
                 shards.stream()
                         .map(shard -> ShardCut.take(node.shards(), shard.id(), shard.leaderEpoch(), LEASE_MS))
                         .toList(),
@@ -124,8 +125,8 @@ final class BackupParticipant implements AutoCloseable {
         boolean storesEnds = node.metadata().image().metadataVersion() >= MetadataVersion.BACKUP_HOLDS;
         Queue<ShardBackup> uploaded = new ConcurrentLinkedQueue<>();
         try {
-            Parallel.forEach(PIN_THREADS, shards, shard -> pin(store, id, cuts, shard));
-            Parallel.forEach(UPLOAD_THREADS, shards, shard -> {
+            Parallel.forEach(node.runtime(), PIN_THREADS, shards, shard -> pin(store, id, cuts, shard));
+            Parallel.forEach(node.runtime(), UPLOAD_THREADS, shards, shard -> {
                 try (shard) {
                     uploaded.add(ShardBackup.upload(
                             store,
@@ -160,17 +161,19 @@ final class BackupParticipant implements AutoCloseable {
                         .pin(id.name(), catalog.get().name()),
                 ObjectStore.Content.of(new byte[0]));
         long graceMs = node.settings().deleteGraceMs();
-        if (cuts.ageMs() >= graceMs / 2) {
-            throw new IOException("pinning the archive took " + cuts.ageMs() + " ms, which is not within half of "
-                    + RemoteStorageKeys.DELETE_GRACE_MS + "=" + graceMs + "; raise that setting");
+        if (cuts.ageMs(node.runtime()) >= graceMs / 2) {
+            throw new IOException(
+                    "pinning the archive took " + cuts.ageMs(node.runtime()) + " ms, which is not within half of "
+                            + RemoteStorageKeys.DELETE_GRACE_MS + "=" + graceMs + "; raise that setting");
         }
     }
 
     /** Discards the snapshots of attempts whose broker has stopped, because they keep the logs from freeing space. */
     void discardAbandoned() {
         points.forEach((id, cuts) -> {
-            if (cuts.ageMs() > (cuts.uploading().get() ? BackupAttempt.UPLOAD_TIMEOUT.toMillis() : ABANDONED_MS)) {
-                Parallel.start(() -> discard(id));
+            if (cuts.ageMs(node.runtime())
+                    > (cuts.uploading().get() ? BackupAttempt.UPLOAD_TIMEOUT.toMillis() : ABANDONED_MS)) {
+                Parallel.threads(node.runtime()).execute(() -> discard(id));
             }
         });
     }

@@ -5,6 +5,7 @@ import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.PointRetention;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.RemoteStorageSettings;
@@ -28,7 +29,7 @@ import io.braid.image.ShardImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.Api;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +41,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * Wires up the backups of one broker. Any broker creates a restore point on request, and the running broker with the
  * lowest id creates the periodic points and expires old ones. Thread-safe.
  */
-public final class Backups implements AutoCloseable {
+public final class Backups implements Component {
     static final String NO_STORE = "backups require an object store; set " + RemoteStorageKeys.URL + " on all brokers";
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
@@ -73,30 +72,38 @@ public final class Backups implements AutoCloseable {
             Optional<ObjectStore> store,
             MetadataSource metadata,
             Shards shards,
-            PeerCalls peers) {}
+            PeerCalls peers) {
+        NodeRuntime runtime() {
+            return metadata.runtime();
+        }
+    }
 
     private final Node node;
     private final BackupParticipant participant;
     private final BackupSchedule schedule;
     private final RemovedArchives removed = new RemovedArchives();
-    private final ExecutorService writer = thread("braid-backup");
-    private final ExecutorService lister = thread("braid-backup-list");
-    private final ExecutorService verifier = thread("braid-backup-verify");
+    private final ExecutorService writer;
+    private final ExecutorService lister;
+    private final ExecutorService verifier;
     private final AtomicBoolean maintaining = new AtomicBoolean();
     private final PointChecks checks = new PointChecks();
     private final AtomicBoolean checking = new AtomicBoolean();
 
     public Backups(Node node) {
         this.node = node;
+        this.writer = thread("braid-backup");
+        this.lister = thread("braid-backup-list");
+        this.verifier = thread("braid-backup-verify");
         this.participant = new BackupParticipant(
                 node, () -> CompletableFuture.completedFuture(null).thenRunAsync(this::refresh, lister));
         this.schedule = new BackupSchedule(
                 node.settings().backupIntervalMs(),
                 node.settings().pointRetention().allMs(),
-                System.currentTimeMillis());
+                node.runtime().wallMs());
     }
 
     /** Registers the operator APIs. A verification downloads the entire archive, so DESCRIBE does not suffice for it. */
+    @Override
     public void addTo(HandlerTable.Builder table) {
         table.vendor(
                 api(OperatorApis.CREATE_BACKUP),
@@ -108,7 +115,7 @@ public final class Backups implements AutoCloseable {
 
     private List<BackupResponse.Point> verify(BackupRequest request) throws IOException, InterruptedException {
         RestorePoint point = points().find(request.pointId());
-        Damage damage = point.verify(store(), node.metadata().image());
+        Damage damage = point.verify(node.runtime(), store(), node.metadata().image());
         if (!damage.isEmpty() || points().index().has(point.id().damagedKey())) {
             damage.save();
             onChanged();
@@ -129,7 +136,8 @@ public final class Backups implements AutoCloseable {
         ClusterImage image = node.metadata().image();
         int scheduler = schedulingBroker(image);
         if (scheduler >= 0 && scheduler != node.nodeId() && image.metadataVersion() >= MetadataVersion.BACKUP_HOLDS) {
-            String anyPoint = PointId.create(image.clusterId(), 0).name();
+            String anyPoint =
+                    PointId.create(node.runtime(), image.clusterId(), 0).name();
             try {
                 send(
                                 scheduler,
@@ -146,12 +154,13 @@ public final class Backups implements AutoCloseable {
     /** Synchronized, so that an older listing cannot replace a newer one. */
     private synchronized void refresh() {
         try {
-            schedule.onListed(points().index(), System.currentTimeMillis());
+            schedule.onListed(points().index(), node.runtime().wallMs());
         } catch (StoreException e) {
-            schedule.onExpiryFailed(reason(e), System.currentTimeMillis());
+            schedule.onExpiryFailed(reason(e), node.runtime().wallMs());
         }
     }
 
+    @Override
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
@@ -163,6 +172,7 @@ public final class Backups implements AutoCloseable {
     }
 
     /** Starts the periodic work. Call once the broker is serving. */
+    @Override
     public void schedule(Scheduler scheduler) {
         if (node.store().isPresent()) {
             scheduler.every(TICK_MS, this::tick);
@@ -195,7 +205,7 @@ public final class Backups implements AutoCloseable {
 
     private void tick() {
         participant.discardAbandoned();
-        long nowMs = System.currentTimeMillis();
+        long nowMs = node.runtime().wallMs();
         boolean due = schedule.isExpiryDue(leaderEpochs(node.metadata().image()), nowMs) || schedule.isPointDue(nowMs);
         if (due) {
             startOnce(maintaining, writer, this::maintain);
@@ -221,7 +231,7 @@ public final class Backups implements AutoCloseable {
 
     private void checkPoints() {
         try {
-            if (checks.run(store(), node.metadata().image())) {
+            if (checks.run(node.runtime(), store(), node.metadata().image())) {
                 refresh();
             }
         } catch (IOException | RuntimeException e) {
@@ -232,7 +242,7 @@ public final class Backups implements AutoCloseable {
     private void maintain() {
         try {
             expire();
-            if (schedule.isPointDue(System.currentTimeMillis())) {
+            if (schedule.isPointDue(node.runtime().wallMs())) {
                 create();
             }
         } catch (IOException e) {
@@ -245,7 +255,7 @@ public final class Backups implements AutoCloseable {
     private void expire() throws InterruptedException {
         PointLeaders leaders = new PointLeaders(node.metadata(), this::send);
         ClusterImage image = leaders.image();
-        long nowMs = System.currentTimeMillis();
+        long nowMs = node.runtime().wallMs();
         long intervalMs = node.settings().backupIntervalMs();
         PointRetention retention = node.settings().pointRetention();
         try {
@@ -270,7 +280,7 @@ public final class Backups implements AutoCloseable {
     /** Returns whether all logs could be compared with the newest point. Otherwise it may be their only copy. */
     private boolean compareLogs(PointLeaders leaders) throws StoreException, InterruptedException {
         try {
-            LostRecords.hold(store(), points().index(), leaders);
+            LostRecords.hold(node.runtime(), store(), points().index(), leaders);
         } catch (StoreException e) {
             throw e;
         } catch (IOException e) {
@@ -292,7 +302,7 @@ public final class Backups implements AutoCloseable {
     }
 
     private BackupAttempt.Created attemptRepeatedly() throws IOException, InterruptedException {
-        long startedNs = System.nanoTime();
+        long startedNs = node.runtime().nowNs();
         for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(MAX_BACKOFF_MS, 2 * backoffMs)) {
             try {
                 BackupAttempt.Created created = new BackupAttempt(
@@ -304,24 +314,24 @@ public final class Backups implements AutoCloseable {
                         "event=backup_created point={} bytes={} ms={}",
                         point.id().name(),
                         point.summary().bytes(),
-                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
+                        TimeUnit.NANOSECONDS.toMillis(node.runtime().nowNs() - startedNs));
                 return created;
             } catch (IOException | RuntimeException e) {
                 // The store has already retried its request.
-                if (e instanceof StoreException || System.nanoTime() - startedNs > RETRY_TIME.toNanos()) {
+                if (e instanceof StoreException || node.runtime().nowNs() - startedNs > RETRY_TIME.toNanos()) {
                     LOG.warn("event=backup_failed reason=\"{}\"", reason(e));
-                    schedule.onCreateFailed(reason(e), System.currentTimeMillis());
+                    schedule.onCreateFailed(reason(e), node.runtime().wallMs());
                     throw new IOException("no restore point was created: " + reason(e), e);
                 }
                 LOG.info("event=backup_retried reason=\"{}\"", reason(e));
-                Thread.sleep(backoffMs + ThreadLocalRandom.current().nextLong(backoffMs));
+                Thread.sleep(backoffMs + node.runtime().fastRandom().nextLong(backoffMs));
             }
         }
     }
 
     private CompletableFuture<BackupStepResponse> send(int broker, BackupStepRequest request, Duration timeout) {
         return broker == node.nodeId()
-                ? participant.handle(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                ? node.runtime().orTimeout(participant.handle(request), timeout)
                 : node.peers()
                         .send(broker, ReplicationApis.BACKUP_STEP, request, timeout)
                         .thenApply(BackupStepResponse.class::cast);
@@ -334,7 +344,7 @@ public final class Backups implements AutoCloseable {
     /** Compares the shards' logs with the newest point now, and returns the index with the resulting markers. Blocks. */
     public PointIndex findLosses() throws IOException {
         try {
-            LostRecords.hold(store(), points().index(), new PointLeaders(node.metadata(), this::send));
+            LostRecords.hold(node.runtime(), store(), points().index(), new PointLeaders(node.metadata(), this::send));
             return points().index();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -343,7 +353,8 @@ public final class Backups implements AutoCloseable {
     }
 
     private RestorePoints points() {
-        return new RestorePoints(store(), node.metadata().image().clusterId());
+        return new RestorePoints(
+                node.runtime(), store(), node.metadata().image().clusterId());
     }
 
     /** Returns a non-empty description of a failure. */
@@ -363,14 +374,8 @@ public final class Backups implements AutoCloseable {
         return OperatorApis.CATALOG.api(key).orElseThrow();
     }
 
-    private static ExecutorService thread(String name) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                30,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
-                new DefaultThreadFactory(name, true));
+    private ExecutorService thread(String name) {
+        return node.runtime().pool(name, 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS));
     }
 
     @Override

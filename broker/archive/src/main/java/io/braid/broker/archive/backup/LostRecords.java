@@ -11,6 +11,7 @@ import io.braid.broker.shard.LogHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,30 +29,31 @@ import org.slf4j.LoggerFactory;
  *
  * @param logs the histories by shard, which must be more recent than the index
  */
-record LostRecords(ObjectStore store, PointIndex index, ClusterImage image, Map<Integer, LogHistory> logs) {
+record LostRecords(
+        NodeRuntime runtime, ObjectStore store, PointIndex index, ClusterImage image, Map<Integer, LogHistory> logs) {
     private static final Logger LOG = LoggerFactory.getLogger(LostRecords.class);
     private static final int MAX_NAMED_TOPICS = 10;
 
     /** Compares the shards that have leaders. */
-    static void hold(ObjectStore store, PointIndex index, PointLeaders leaders)
+    static void hold(NodeRuntime runtime, ObjectStore store, PointIndex index, PointLeaders leaders)
             throws IOException, InterruptedException {
         if (leaders.image().metadataVersion() >= MetadataVersion.BACKUP_HOLDS
                 && !index.points().isEmpty()) {
             Map<Integer, LogHistory> logs = new HashMap<>();
             leaders.collect(BackupStepRequest.Step.HISTORY, PointLeaders.STEP_TIMEOUT, LogHistory::read)
                     .forEach(log -> logs.put(log.shardId(), log));
-            new LostRecords(store, index, leaders.image(), logs).holdNewest();
+            new LostRecords(runtime, store, index, leaders.image(), logs).holdNewest();
         }
     }
 
     private void holdNewest() throws IOException {
         for (PointId id : index.newest()) {
-            Damage damage = new Damage(store, id);
+            Damage damage = new Damage(runtime, store, id);
             if (!damage.check(id.pointKey(), () -> compare(RestorePoint.load(store, id)))
                     && !index.has(id.damagedKey())) {
                 // An unreadable point does not replace its predecessor.
                 damage.save();
-                new LostRecords(store, index.with(id.damagedKey()), image, logs).holdNewest();
+                new LostRecords(runtime, store, index.with(id.damagedKey()), image, logs).holdNewest();
             }
         }
     }

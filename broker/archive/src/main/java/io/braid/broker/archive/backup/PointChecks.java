@@ -6,6 +6,7 @@ import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +22,7 @@ final class PointChecks {
     private final Deque<PointId> queue = new ArrayDeque<>();
 
     /** Checks the next few points, and returns whether a mark has changed. */
-    boolean run(ObjectStore store, ClusterImage image) throws IOException {
+    boolean run(NodeRuntime runtime, ObjectStore store, ClusterImage image) throws IOException {
         PointIndex index = PointIndex.list(store, image.clusterId());
         queue.removeIf(id -> !index.has(id.pointKey()));
         if (queue.isEmpty()) {
@@ -31,7 +32,7 @@ final class PointChecks {
         boolean changed = false;
         for (int i = 0; i < POINTS_PER_ROUND && !queue.isEmpty(); i++) {
             PointId id = queue.remove();
-            Damage damage = new Damage(store, id);
+            Damage damage = new Damage(runtime, store, id);
             damage.check(id.pointKey(), () -> RestorePoint.load(store, id).check(store, image, suspects, damage));
             // An existing mark is not replaced, because it may name corrupt objects that this check could not reach.
             boolean outdated = damage.isEmpty() == index.has(id.damagedKey());

@@ -44,7 +44,8 @@ final class PointLeaders {
         this.metadata = metadata;
         this.brokers = brokers;
         this.image = metadata.image();
-        this.id = PointId.create(image.clusterId(), System.currentTimeMillis());
+        this.id = PointId.create(
+                metadata.runtime(), image.clusterId(), metadata.runtime().wallMs());
         for (ShardImage shard : image.shards()) {
             if (shard.leader() != ShardImage.NO_LEADER) {
                 shardsByLeader

@@ -8,12 +8,12 @@ import io.braid.log.store.InterceptingStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -35,6 +35,7 @@ public final class FencedStore extends InterceptingStore {
     private static final long INTERVAL_AFTER_CHANGE_MS = 10_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
+    private final NodeRuntime runtime;
     private final ObjectStore store;
     private final String url;
     private final int broker;
@@ -52,7 +53,7 @@ public final class FencedStore extends InterceptingStore {
     /** The term of the last claim that this process has stored, or -1. */
     private volatile long claimedTerm = -1;
 
-    private long run = newRun(); // guarded by this
+    private long run; // guarded by this
     private long announcedTerm = -1; // guarded by this
 
     /**
@@ -64,6 +65,7 @@ public final class FencedStore extends InterceptingStore {
 
     /** @param deleteGraceMs the time within which two running copies must notice each other */
     public FencedStore(
+            NodeRuntime runtime,
             ObjectStore store,
             String url,
             int broker,
@@ -71,16 +73,14 @@ public final class FencedStore extends InterceptingStore {
             long deleteGraceMs,
             LongSupplier monotonicMs) {
         super(store);
+        this.runtime = runtime;
+        this.run = runtime.randomUuid().getLeastSignificantBits();
         this.store = store;
         this.url = url;
         this.broker = broker;
         this.metadata = metadata;
         this.monotonicMs = monotonicMs;
         this.intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, deleteGraceMs / 4));
-    }
-
-    private static long newRun() {
-        return UUID.randomUUID().getLeastSignificantBits();
     }
 
     @Override
@@ -222,7 +222,7 @@ public final class FencedStore extends InterceptingStore {
     private synchronized void announceConflict() throws StoreException {
         Conflict last = conflict;
         if (last.mutual() && last.term() == history().term() && announcedTerm != last.term()) {
-            run = newRun();
+            run = runtime.randomUuid().getLeastSignificantBits();
             announcedTerm = claim(false).term();
         }
     }

@@ -1,6 +1,7 @@
 package io.braid.broker.archive.online;
 
 import io.braid.broker.access.Authorizer;
+import io.braid.broker.component.Component;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
@@ -16,36 +17,33 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.protocol.Api;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Wires up the restores of one broker. Thread-safe. */
-public final class OnlineRestores implements AutoCloseable {
+public final class OnlineRestores implements Component {
     private static final long POLL_MS = 200;
     private static final int MAX_WAITING_REQUESTS = 4;
 
     private final RestoreNode node;
+    private final Authorizer authorizer;
     private final RestoreWrites writes;
     private final RestoreDriver driver;
-    private final ExecutorService requestThread = new ThreadPoolExecutor(
-            0,
-            1,
-            30,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
-            new DefaultThreadFactory("braid-restore-request", true));
+    private final ExecutorService requestThread;
 
-    public OnlineRestores(RestoreNode node, Shards shards, GroupCoordinator groups, PeerCalls peers) {
+    public OnlineRestores(
+            RestoreNode node, Shards shards, GroupCoordinator groups, PeerCalls peers, Authorizer authorizer) {
         this.node = node;
+        this.authorizer = authorizer;
+        this.requestThread =
+                node.runtime().pool("braid-restore-request", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS));
         this.writes = new RestoreWrites(node, new MirrorShardAccess(shards), groups);
         this.driver = new RestoreDriver(writes, peers);
     }
 
-    public void addTo(HandlerTable.Builder table, Authorizer authorizer) {
+    @Override
+    public void addTo(HandlerTable.Builder table) {
         RestoreRequests requests = new RestoreRequests(node, driver);
         table.vendor(
                 api(OperatorApis.START_RESTORE),
@@ -63,6 +61,7 @@ public final class OnlineRestores implements AutoCloseable {
                         (access, request) -> node.image().restores().all()));
     }
 
+    @Override
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
@@ -72,7 +71,7 @@ public final class OnlineRestores implements AutoCloseable {
                 ReplicationApis.RESTORE_WRITE);
     }
 
-    /** Starts the periodic work. Call once the broker is serving. */
+    @Override
     public void schedule(Scheduler scheduler) {
         if (node.store().isPresent()) {
             driver.cleanUp();

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -76,7 +75,7 @@ final class PointShard implements Closeable {
                 RemoteSettings.DEFAULTS.withCacheBytes(CACHE_BYTES),
                 () -> path.resolve("cache"),
                 pointId::clusterId,
-                () -> TimeUnit.NANOSECONDS.toMillis(node.runtime().nowNs()));
+                node.runtime()::monotonicMs);
         LogConfig config = LogConfig.defaults()
                 .withRemote(remote)
                 .withMinFreeBytes(node.reservedBytes() + CACHE_BYTES)

@@ -9,14 +9,12 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.errors.ApiException;
@@ -38,21 +36,17 @@ final class RestoreDriver implements AutoCloseable {
     private final RestoreNode node;
     private final RestoreWrites writes;
     private final PeerCalls peers;
-    private final ExecutorService thread = new ThreadPoolExecutor(
-            0,
-            1,
-            30,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            new DefaultThreadFactory("braid-restore", true),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService thread;
 
     /** The latest plan, which saves its first attempt a download of the metadata. */
     private final AtomicReference<RestorePlanner.Plan> planned = new AtomicReference<>();
 
-    private long retryAtNs = System.nanoTime(); // Owned by the thread.
+    private long retryAtNs; // Owned by the thread.
 
     RestoreDriver(RestoreWrites writes, PeerCalls peers) {
+        this.thread =
+                NodeRuntime.discarding(writes.node().runtime().pool("braid-restore", 1, 30, new SynchronousQueue<>()));
+        this.retryAtNs = writes.node().runtime().nowNs();
         this.node = writes.node();
         this.writes = writes;
         this.peers = peers;
@@ -106,7 +100,7 @@ final class RestoreDriver implements AutoCloseable {
     }
 
     private void runAll() {
-        boolean retries = System.nanoTime() - retryAtNs >= 0;
+        boolean retries = writes.node().runtime().nowNs() - retryAtNs >= 0;
         for (Restore listed : node.image().restores().running()) {
             current(listed)
                     .filter(restore -> isResponsible(restore)
@@ -145,7 +139,7 @@ final class RestoreDriver implements AutoCloseable {
 
     private OpenPoint load(Restore restore) throws IOException {
         return OpenPoint.load(
-                new MeteredStore(NodeRuntime.SYSTEM, node.store().orElseThrow()),
+                new MeteredStore(node.runtime(), node.store().orElseThrow()),
                 new PointId(node.image().clusterId(), restore.point()),
                 node.image());
     }
@@ -175,7 +169,7 @@ final class RestoreDriver implements AutoCloseable {
         String reason = RestoreReport.shorten(RestoreNode.reason(failure));
         LOG.warn("event=restore_failed restore={} reason=\"{}\"", now.name(), reason);
         LOG.debug("the cause of the failed restore", failure);
-        retryAtNs = System.nanoTime() + RETRY_NS;
+        retryAtNs = writes.node().runtime().nowNs() + RETRY_NS;
         try {
             node.submit(new Command.AlterRestore(now.with(now.phase(), now.progress(), reason), node.id()));
         } catch (IOException | ApiException e) {

@@ -67,7 +67,7 @@ public record RestoreNode(
         holds().hold(
                         new PointId(image().clusterId(), restore.point()),
                         holdName(restore),
-                        System.currentTimeMillis() + HOLD_TIME.toMillis());
+                        runtime.wallMs() + HOLD_TIME.toMillis());
     }
 
     void release(Restore restore) throws IOException {

@@ -9,11 +9,9 @@ import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
@@ -24,15 +22,16 @@ final class RestorePlanner {
 
     private final RestoreNode node;
     private final RestoreSpec spec;
-    private final long id = Uuid.randomUuid().getLeastSignificantBits() | 1;
+    private final long id;
     private final MeteredStore store;
     private final RestorePoints points;
 
     RestorePlanner(RestoreNode node, RestoreSpec spec) {
         this.node = node;
         this.spec = spec;
-        this.store = new MeteredStore(NodeRuntime.SYSTEM, node.store().orElseThrow());
-        this.points = new RestorePoints(store, node.image().clusterId());
+        this.id = node.runtime().randomUuid().getLeastSignificantBits() | 1;
+        this.store = new MeteredStore(node.runtime(), node.store().orElseThrow());
+        this.points = new RestorePoints(node.runtime(), store, node.image().clusterId());
     }
 
     /** Returns the restore that an earlier request started, if it is running or all its topics still exist. */

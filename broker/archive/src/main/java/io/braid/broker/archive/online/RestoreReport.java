@@ -19,8 +19,8 @@ final class RestoreReport {
     private final OpenPoint point;
     private final List<String> examples = new ArrayList<>();
     private Restore restore;
-    private long storedNs = System.nanoTime();
-    private long renewedNs = System.nanoTime();
+    private long storedNs;
+    private long renewedNs;
     private int topics;
     private int skippedTopics;
     private int shards;
@@ -33,6 +33,8 @@ final class RestoreReport {
         this.node = node;
         this.restore = restore;
         this.point = point;
+        this.storedNs = node.runtime().nowNs();
+        this.renewedNs = node.runtime().nowNs();
         onTopics(restore.progress().topics(), restore.progress().skippedTopics());
     }
 
@@ -76,11 +78,11 @@ final class RestoreReport {
     }
 
     private void storeIfDue() throws IOException {
-        if (System.nanoTime() - renewedNs >= RENEWAL_NS) {
+        if (node.runtime().nowNs() - renewedNs >= RENEWAL_NS) {
             node.hold(restore);
-            renewedNs = System.nanoTime();
+            renewedNs = node.runtime().nowNs();
         }
-        if (System.nanoTime() - storedNs >= INTERVAL_NS) {
+        if (node.runtime().nowNs() - storedNs >= INTERVAL_NS) {
             store(restore.phase());
         }
     }
@@ -101,6 +103,6 @@ final class RestoreReport {
                         examples),
                 "");
         node.submit(new Command.AlterRestore(restore, node.id()));
-        storedNs = System.nanoTime();
+        storedNs = node.runtime().nowNs();
     }
 }

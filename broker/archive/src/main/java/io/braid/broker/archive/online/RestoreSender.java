@@ -113,7 +113,7 @@ final class RestoreSender {
             Function<List<T>, RestoreWriteRequest> requestOf,
             BiConsumer<List<T>, RestoreWriteResponse> onApplied)
             throws IOException {
-        long startedNs = System.nanoTime();
+        long startedNs = node.runtime().nowNs();
         List<T> left = new ArrayList<>(items);
         while (!left.isEmpty()) {
             if (isSuperseded()) {
@@ -129,7 +129,7 @@ final class RestoreSender {
                 RestoreWriteResponse response = RestoreNode.await(sent.get(part.getKey()));
                 if (response.error().isEmpty()) {
                     onApplied.accept(part.getValue(), response);
-                } else if (System.nanoTime() - startedNs > RETRY_TIME.toNanos()) {
+                } else if (node.runtime().nowNs() - startedNs > RETRY_TIME.toNanos()) {
                     throw new IOException(response.error());
                 } else {
                     left.addAll(part.getValue());

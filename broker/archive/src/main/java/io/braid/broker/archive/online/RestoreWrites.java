@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
@@ -40,23 +39,26 @@ record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinato
 
     /** The future does not fail. */
     CompletableFuture<RestoreWriteResponse> apply(RestoreWriteRequest request) {
-        return node.metadata()
-                .awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_TIMEOUT_MS)
-                .thenCompose(current -> {
-                    ClusterImage image = node.image();
-                    Restore restore = image.restores()
-                            .get(request.restoreId())
-                            .filter(found -> current
-                                    && found.isRunning()
-                                    && image.clusterId().equals(request.clusterId()))
-                            .orElseThrow(() ->
-                                    new InvalidRequestException("the restore is not running on broker " + node.id()));
-                    return append(image, restore, request.chunks())
-                            .thenCombine(
-                                    commit(request.offsets()),
-                                    (positions, omissions) -> new RestoreWriteResponse("", positions, omissions));
-                })
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return node.runtime()
+                .orTimeout(
+                        node.metadata()
+                                .awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_TIMEOUT_MS)
+                                .thenCompose(current -> {
+                                    ClusterImage image = node.image();
+                                    Restore restore = image.restores()
+                                            .get(request.restoreId())
+                                            .filter(found -> current
+                                                    && found.isRunning()
+                                                    && image.clusterId().equals(request.clusterId()))
+                                            .orElseThrow(() -> new InvalidRequestException(
+                                                    "the restore is not running on broker " + node.id()));
+                                    return append(image, restore, request.chunks())
+                                            .thenCombine(
+                                                    commit(request.offsets()),
+                                                    (positions, omissions) ->
+                                                            new RestoreWriteResponse("", positions, omissions));
+                                }),
+                        TIMEOUT)
                 .exceptionally(RestoreWrites::failed);
     }
 

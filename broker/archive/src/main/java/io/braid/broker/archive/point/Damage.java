@@ -4,6 +4,7 @@ import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ public final class Damage {
     private static final int MAX_NAMED = 5;
     private static final int THREADS = 4;
 
+    private final NodeRuntime runtime;
     private final ObjectStore store;
     private final PointId point;
     private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
@@ -29,7 +31,8 @@ public final class Damage {
         void run() throws IOException;
     }
 
-    public Damage(ObjectStore store, PointId point) {
+    public Damage(NodeRuntime runtime, ObjectStore store, PointId point) {
+        this.runtime = runtime;
         this.store = store;
         this.point = point;
     }
@@ -58,7 +61,10 @@ public final class Damage {
         check(
                 keys.catalog(shard.catalog().get()),
                 () -> Parallel.forEach(
-                        THREADS, shard.loadCatalog(store, point).orElseThrow().entries(), entry -> {
+                        runtime,
+                        THREADS,
+                        shard.loadCatalog(store, point).orElseThrow().entries(),
+                        entry -> {
                             String key = keys.segment(entry.name());
                             if (downloads.test(key)
                                     || sizes.containsKey(keys.damaged(entry.name()))

@@ -1,5 +1,6 @@
 package io.braid.broker.archive.point;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 
 /** Runs blocking transfers on temporary threads. They are never interrupted, because they may read a live log's files. */
 public final class Parallel {
@@ -18,7 +20,7 @@ public final class Parallel {
     private Parallel() {}
 
     /** Returns when no task is running. After a failure, starts no further task and throws that failure. */
-    public static <T> void forEach(int threads, List<T> items, Task<T> task) throws IOException {
+    public static <T> void forEach(NodeRuntime runtime, int threads, List<T> items, Task<T> task) throws IOException {
         Queue<T> left = new ConcurrentLinkedQueue<>(items);
         Runnable worker = () -> {
             try {
@@ -32,7 +34,7 @@ public final class Parallel {
             }
         };
         CompletableFuture<?>[] workers = new CompletableFuture<?>[Math.min(threads, items.size())];
-        Arrays.setAll(workers, i -> CompletableFuture.runAsync(worker, Parallel::start));
+        Arrays.setAll(workers, i -> CompletableFuture.runAsync(worker, threads(runtime)));
         try {
             CompletableFuture.allOf(workers).join();
         } catch (CompletionException e) {
@@ -43,10 +45,8 @@ public final class Parallel {
         }
     }
 
-    /** Runs work on a new daemon thread. */
-    public static void start(Runnable work) {
-        Thread thread = new Thread(work, "braid-backup-transfer");
-        thread.setDaemon(true);
-        thread.start();
+    /** Returns an executor that starts a thread for each task. */
+    public static Executor threads(NodeRuntime runtime) {
+        return work -> runtime.thread("braid-backup-transfer", work).start();
     }
 }

@@ -7,6 +7,7 @@ import io.braid.log.remote.ShardKeys;
 import io.braid.log.remote.StoredObject;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.function.Predicate;
 public final class PointCopy {
     private static final int THREADS = 4;
 
+    private final NodeRuntime runtime;
     private final ObjectStore source;
     private final ObjectStore target;
     private final Path scratch;
@@ -32,8 +34,15 @@ public final class PointCopy {
     private final AtomicLong copiedBytes = new AtomicLong();
 
     /** @param suspect selects the keys for which the right size in the target does not suffice */
-    public PointCopy(ObjectStore source, ObjectStore target, String clusterId, Path scratch, Predicate<String> suspect)
+    public PointCopy(
+            NodeRuntime runtime,
+            ObjectStore source,
+            ObjectStore target,
+            String clusterId,
+            Path scratch,
+            Predicate<String> suspect)
             throws StoreException {
+        this.runtime = runtime;
         this.source = source;
         this.target = target;
         this.scratch = scratch;
@@ -47,7 +56,7 @@ public final class PointCopy {
 
     /** Copies as much of a point as the source has, and returns the damage of the copy. */
     public Damage copy(PointId id, List<Hold> holds) throws IOException {
-        Damage damage = new Damage(target, id);
+        Damage damage = new Damage(runtime, target, id);
         if (damage.check(id.pointKey(), () -> copy(RestorePoint.load(source, id), damage))) {
             for (Hold hold : holds) {
                 mark(hold.key());
@@ -62,7 +71,10 @@ public final class PointCopy {
         // The packs expire first at the source.
         copyPack(point.metadata(), id.metadataPack(), damage);
         Parallel.forEach(
-                THREADS, point.shards(), shard -> copyPack(shard.files(), id.shardPack(shard.shardId()), damage));
+                runtime,
+                THREADS,
+                point.shards(),
+                shard -> copyPack(shard.files(), id.shardPack(shard.shardId()), damage));
         for (ShardBackup shard : point.shards()) {
             ShardKeys keys = new ShardKeys(id.clusterId(), shard.shardId());
             if (shard.catalog().isPresent()) {
@@ -99,7 +111,7 @@ public final class PointCopy {
             catalog = Catalog.load(source, keys, name);
             put(keys.catalog(name), ObjectStore.Content.of(catalog.bytes()));
         }
-        Parallel.forEach(THREADS, catalog.entries(), entry -> {
+        Parallel.forEach(runtime, THREADS, catalog.entries(), entry -> {
             String key = keys.segment(entry.name());
             if (!has(key, entry.object().sizeBytes(), () -> ObjectFormat.verify(target, key, entry.object()))) {
                 damage.check(key, () -> copyObject(key, entry.object(), damage));

@@ -1,12 +1,12 @@
 package io.braid.broker.archive.point;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,11 +20,11 @@ public record PointId(String clusterId, String name) {
     private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{6}");
     private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/.]+)\\.[^/]+");
 
-    public static PointId create(String clusterId, long nowMs) {
+    public static PointId create(NodeRuntime runtime, String clusterId, long nowMs) {
         return new PointId(
                 clusterId,
                 TIME.format(Instant.ofEpochMilli(nowMs))
-                        + String.format("-%06x", ThreadLocalRandom.current().nextInt(1 << 24)));
+                        + String.format("-%06x", runtime.fastRandom().nextInt(1 << 24)));
     }
 
     /** Returns the id, or empty if the name has another form. */

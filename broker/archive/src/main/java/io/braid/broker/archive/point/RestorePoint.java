@@ -9,6 +9,7 @@ import io.braid.log.store.StoreException;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,8 +91,8 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
     }
 
     /** Reads every object that a restore needs. */
-    public Damage verify(ObjectStore store, ClusterImage similar) throws IOException {
-        Damage damage = new Damage(store, id);
+    public Damage verify(NodeRuntime runtime, ObjectStore store, ClusterImage similar) throws IOException {
+        Damage damage = new Damage(runtime, store, id);
         damage.check(id.metadataPack(), () -> image(store, similar));
         for (ShardBackup shard : shards) {
             damage.check(id.shardPack(shard.shardId()), () -> shard.verifyFiles(store, id));

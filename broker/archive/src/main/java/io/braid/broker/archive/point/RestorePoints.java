@@ -4,6 +4,7 @@ import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  *
  * @param clusterId the cluster whose points count, or "" for all, which requires a listing of the entire store
  */
-public record RestorePoints(ObjectStore store, String clusterId) {
+public record RestorePoints(NodeRuntime runtime, ObjectStore store, String clusterId) {
     private static final int THREADS = 8;
 
     public PointIndex index() throws StoreException {
@@ -31,8 +32,8 @@ public record RestorePoints(ObjectStore store, String clusterId) {
     public List<BackupResponse.Point> list() throws IOException {
         PointIndex index = index();
         Map<String, BackupResponse.Point> points = new ConcurrentSkipListMap<>();
-        Parallel.forEach(
-                THREADS, index.points(), id -> describe(index, id).ifPresent(point -> points.put(id.name(), point)));
+        Parallel.forEach(runtime, THREADS, index.points(), id -> describe(index, id)
+                .ifPresent(point -> points.put(id.name(), point)));
         return List.copyOf(points.values());
     }
 

@@ -9,6 +9,7 @@ import io.braid.log.remote.DamagedObject;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,7 +23,13 @@ import java.util.function.LongConsumer;
  * @param scratch a directory for the objects in transit
  * @param progress receives the size of each finished object, on any thread
  */
-record ArchiveCopy(ObjectStore source, ObjectStore target, RestorePlan plan, Path scratch, LongConsumer progress) {
+record ArchiveCopy(
+        NodeRuntime runtime,
+        ObjectStore source,
+        ObjectStore target,
+        RestorePlan plan,
+        Path scratch,
+        LongConsumer progress) {
     private static final int THREADS = 4;
 
     /** Copies the intact objects, and returns the others. */
@@ -32,7 +39,10 @@ record ArchiveCopy(ObjectStore source, ObjectStore target, RestorePlan plan, Pat
         Map<String, Long> sizes = ObjectCopy.sizes(target, to.prefix());
         Map<ObjectName, DamagedObject> damaged = new ConcurrentHashMap<>();
         Parallel.forEach(
-                THREADS, catalog.entries().stream().map(CatalogEntry::object).toList(), object -> {
+                runtime,
+                THREADS,
+                catalog.entries().stream().map(CatalogEntry::object).toList(),
+                object -> {
                     String key = to.segment(object.name());
                     if (sizes.getOrDefault(key, -1L) != object.sizeBytes()) {
                         try (ObjectCopy copy = new ObjectCopy(scratch, from.segment(object.name()), object)) {

@@ -126,7 +126,7 @@ public record NodeRestore(
         long totalBytes = shards.stream().mapToLong(ShardBackup::storedBytes).sum();
         AtomicLong doneBytes = new AtomicLong();
         LongConsumer advance = bytes -> progress.report(doneBytes.addAndGet(bytes), totalBytes);
-        ArchiveCopy archive = new ArchiveCopy(source.store(), target, plan, directories.scratch(), advance);
+        ArchiveCopy archive = new ArchiveCopy(runtime, source.store(), target, plan, directories.scratch(), advance);
         for (int i = 0; i < shards.size(); i++) {
             ShardBackup shard = shards.get(i);
             new ReplicaRestore(runtime, disk, archive, image, shard, directories.log(i))

@@ -34,7 +34,7 @@ record ReplicaRestore(
         LogDirectory directory) {
     /** Returns a line for each range of missing offsets, which only a partial restore accepts. */
     List<String> run(boolean partial) throws IOException {
-        Damage damage = new Damage(archive.source(), point());
+        Damage damage = new Damage(archive.runtime(), archive.source(), point());
         DurableFiles.deleteTree(archive.scratch());
         try {
             Catalog[] catalog = {null};
@@ -57,7 +57,7 @@ record ReplicaRestore(
                 }
                 return List.of();
             }
-            if (new RestorePoints(archive.source(), point().clusterId())
+            if (new RestorePoints(archive.runtime(), archive.source(), point().clusterId())
                     .ids().stream().noneMatch(point()::equals)) {
                 throw new IOException("restore point " + point().name()
                         + " has expired during the restore; keep another with braid backup hold, and start over");

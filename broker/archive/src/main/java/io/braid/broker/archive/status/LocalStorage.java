@@ -14,7 +14,6 @@ import io.braid.log.SharedLog;
 import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
 import io.braid.log.archive.LogArchive;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,8 @@ public record LocalStorage(
         // Only the scheduling broker learns that a point has expired.
         boolean exists = backup.points() > 0
                 && (backup.scheduling()
-                        || backup.lastSuccessMs() + settings.backupRetentionMs() > System.currentTimeMillis());
+                        || backup.lastSuccessMs() + settings.backupRetentionMs()
+                                > metadata.runtime().wallMs());
         return CompletableFuture.allOf(replicas.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done ->
                         replicas.stream().flatMap(one -> one.join().stream()).toList())
@@ -90,9 +90,11 @@ public record LocalStorage(
                 case DISCARD -> archive.discardStranded();
             }
             result.complete(Optional.of(new Replica(
-                    describe(shardId, log, NodeRuntime.SYSTEM.steadyMs()), archive.damage(), archive.isChecking())));
+                    describe(shardId, log, metadata.runtime().steadyMs()), archive.damage(), archive.isChecking())));
         });
-        return result.completeOnTimeout(Optional.empty(), submitted ? SHARD_TIMEOUT_S : 0, TimeUnit.SECONDS);
+        return metadata.runtime()
+                .completeOnTimeout(
+                        result, Optional.empty(), TimeUnit.SECONDS.toMillis(submitted ? SHARD_TIMEOUT_S : 0));
     }
 
     private ShardStorage describe(int shardId, SharedLog log, long nowMs) {

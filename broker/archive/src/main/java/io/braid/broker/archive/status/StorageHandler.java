@@ -3,6 +3,7 @@ package io.braid.broker.archive.status;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.archive.point.Parallel;
+import io.braid.broker.component.Component;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
@@ -33,14 +34,16 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles DescribeStorage and UploadShards by querying all running brokers. Thread-safe. */
 public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCalls peers, Executor background)
-        implements RespondingHandler<StorageRequest, StorageResponse> {
+        implements RespondingHandler<StorageRequest, StorageResponse>, Component {
     private static final Set<Short> APIS = Set.of(OperatorApis.DESCRIBE_STORAGE, OperatorApis.UPLOAD_SHARDS);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
+    @Override
     public void addTo(HandlerTable.Builder table) {
         APIS.forEach(key -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), this));
     }
 
+    @Override
     public void addTo(PeerHandlers handlers) {
         handlers.register(
                 context -> {
@@ -93,7 +96,8 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
         if (request.action() != StorageAction.ADOPT) {
             return status.get();
         }
-        return CompletableFuture.supplyAsync(this::adopt, Parallel::start)
+        return CompletableFuture.supplyAsync(
+                        this::adopt, Parallel.threads(local.metadata().runtime()))
                 .thenCompose(problem -> problem.isEmpty()
                         ? status.get()
                         : CompletableFuture.completedFuture(
@@ -133,7 +137,7 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
                 settings.backupRetentionMs(),
                 settings.deleteGraceMs());
         return new StorageResponse(
-                api, summary.status(forecast, System.currentTimeMillis()), Optional.of(summary.checks()));
+                api, summary.status(forecast, local.metadata().runtime().wallMs()), Optional.of(summary.checks()));
     }
 
     private CompletableFuture<StorageReport> request(int broker, StorageAction action) {

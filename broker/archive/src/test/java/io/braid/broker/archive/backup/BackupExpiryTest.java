@@ -16,6 +16,7 @@ import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ class BackupExpiryTest {
     private final MemoryStore store = new MemoryStore();
 
     private List<String> attempt(long ageMs, boolean complete) throws StoreException {
-        PointId id = PointId.create("c", NOW_MS - ageMs);
+        PointId id = PointId.create(NodeRuntime.SYSTEM, "c", NOW_MS - ageMs);
         List<String> keys = List.of(
                         id.startedKey(),
                         SHARD.pin(id.name(), CATALOG),
@@ -196,7 +197,7 @@ class BackupExpiryTest {
         expire(0, () -> {});
 
         assertThat(store.keys()).isEqualTo(rest);
-        RestorePoints points = new RestorePoints(store, "c");
+        RestorePoints points = new RestorePoints(NodeRuntime.SYSTEM, store, "c");
         assertThat(points.resolve("audit")).isEqualTo(held);
         assertThat(points.list().get(0).marks().holds()).containsExactly("audit");
         BackupSchedule schedule = new BackupSchedule(-1, RETENTION_MS, NOW_MS);

@@ -10,6 +10,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class PointChecksTest {
     private final PointChecks checks = new PointChecks();
 
     private RestorePoint create(long timeMs) throws IOException {
-        return RestorePoint.upload(store, PointId.create("c", timeMs), IMAGE, List.of());
+        return RestorePoint.upload(store, PointId.create(NodeRuntime.SYSTEM, "c", timeMs), IMAGE, List.of());
     }
 
     private static String pack(RestorePoint point) {
@@ -34,9 +35,9 @@ class PointChecksTest {
         for (int i = 0; i <= PointChecks.POINTS_PER_ROUND; i++) {
             store.put(pack(create(i)), ObjectStore.Content.of(new byte[1]));
         }
-        checks.run(store, IMAGE);
+        checks.run(NodeRuntime.SYSTEM, store, IMAGE);
         assertThat(PointIndex.list(store, "c").intact()).hasSize(1);
-        checks.run(store, IMAGE);
+        checks.run(NodeRuntime.SYSTEM, store, IMAGE);
         assertThat(PointIndex.list(store, "c").intact()).isEmpty();
     }
 
@@ -45,11 +46,11 @@ class PointChecksTest {
         RestorePoint point = create(0);
         byte[] intact = store.get(pack(point), Integer.MAX_VALUE);
         store.flip(pack(point), 1);
-        point.verify(store, IMAGE).save();
-        assertThat(checks.run(store, IMAGE)).isFalse();
+        point.verify(NodeRuntime.SYSTEM, store, IMAGE).save();
+        assertThat(checks.run(NodeRuntime.SYSTEM, store, IMAGE)).isFalse();
 
         store.put(pack(point), ObjectStore.Content.of(intact));
-        assertThat(checks.run(store, IMAGE)).isTrue();
+        assertThat(checks.run(NodeRuntime.SYSTEM, store, IMAGE)).isTrue();
         assertThat(PointIndex.list(store, "c").intact()).containsExactly(point.id());
     }
 }

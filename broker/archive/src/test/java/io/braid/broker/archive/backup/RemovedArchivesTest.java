@@ -15,6 +15,7 @@ import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ class RemovedArchivesTest {
                         new MetadataRecord.PoolRemoved(2)));
         ObjectName name = new ObjectName(1, 2);
         MemoryStore store = new MemoryStore();
-        PointId id = PointId.create("c", 0);
+        PointId id = PointId.create(NodeRuntime.SYSTEM, "c", 0);
         store.put(keys(2).catalog(name), ObjectStore.Content.of(new byte[0]));
         RestorePoint.upload(
                 store,

@@ -55,7 +55,7 @@ class FencedStoreTest {
         }
 
         FencedStore start(int broker, ObjectStore target, String url) {
-            return new FencedStore(target, url, broker, () -> this, 600_000, () -> nowMs);
+            return new FencedStore(NodeRuntime.SYSTEM, target, url, broker, () -> this, 600_000, () -> nowMs);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -36,26 +37,29 @@ public final class Client implements RequestSender, AutoCloseable {
 
     static final String LISTENER = "HTTP";
 
-    /** The source of connection ids. They start high to avoid the ids of real connections, which start at 1. */
-    private static final AtomicLong IDS = new AtomicLong(1L << 48);
+    /** Connection ids start high to avoid the ids of real connections, which start at 1. */
+    static final long FIRST_ID = 1L << 48;
 
     private final Gateway gateway;
+    private final AtomicLong ids;
     private final Executor threads;
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
 
     /** @param threads the executor that processes responses */
-    Client(Gateway gateway, Executor threads, Request.Peer peer, Principal principal) {
+    Client(Gateway gateway, AtomicLong ids, Executor threads, Request.Peer peer, Principal principal) {
         this.gateway = gateway;
+        this.ids = ids;
         this.threads = threads;
-        this.connection = new ConnectionState(IDS.incrementAndGet(), LISTENER, peer.address(), principal, peer.loop());
+        this.connection = new ConnectionState(ids.incrementAndGet(), LISTENER, peer.address(), principal, peer.loop());
     }
 
     private Client(Client other) {
         this.gateway = other.gateway;
+        this.ids = other.ids;
         this.threads = other.threads;
         this.connection = new ConnectionState(
-                IDS.incrementAndGet(),
+                ids.incrementAndGet(),
                 LISTENER,
                 other.connection.remoteAddress(),
                 other.connection.principal(),
@@ -70,6 +74,10 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Returns the executor on which the responses arrive. */
     public Executor executor() {
         return threads;
+    }
+
+    public NodeRuntime runtime() {
+        return connection.runtime();
     }
 
     public Caller caller() {

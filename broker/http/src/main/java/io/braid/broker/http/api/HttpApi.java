@@ -14,6 +14,7 @@ import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.util.Collection;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
@@ -41,8 +43,10 @@ public final class HttpApi implements HttpService, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 
+    private final NodeRuntime runtime;
     private final Router router;
     private final Gateway gateway;
+    private final AtomicLong clientIds = new AtomicLong(Client.FIRST_ID);
     private final ExecutorService threads;
     private final CrossSiteCheck sites;
     private final HttpAuthenticator authenticator;
@@ -64,6 +68,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
      * @param heap the memory that this budget shares with Kafka requests and responses
      */
     public HttpApi(
+            NodeRuntime runtime,
             Router router,
             Gateway gateway,
             ExecutorService threads,
@@ -72,6 +77,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
             Authorizer authorizer,
             long memoryBytes,
             SharedBudget heap) {
+        this.runtime = runtime;
         this.router = router;
         this.gateway = gateway;
         this.threads = threads;
@@ -144,13 +150,13 @@ public final class HttpApi implements HttpService, AutoCloseable {
             this.slot = slot;
             this.pollSlot = pollSlots.lease(identity.principal());
             this.bytes = memory.lease(identity.principal());
-            this.client = new Client(gateway, threads, request.peer(), identity.principal());
+            this.client = new Client(gateway, clientIds, threads, request.peer(), identity.principal());
         }
 
         void start() {
-            var unused = CompletableFuture.completedFuture(null)
-                    .thenComposeAsync(ignored -> route(), threads)
-                    .orTimeout(MAX_SECONDS, TimeUnit.SECONDS)
+            var unused = runtime.orTimeout(
+                            CompletableFuture.completedFuture(null).thenComposeAsync(ignored -> route(), threads),
+                            TimeUnit.SECONDS.toMillis(MAX_SECONDS))
                     .thenApply(this::reserve)
                     .exceptionally(this::failed)
                     .thenAccept(this::finish);

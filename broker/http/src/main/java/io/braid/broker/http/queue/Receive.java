@@ -18,9 +18,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
@@ -53,10 +53,11 @@ final class Receive {
     private final int maxRecords;
     private final long deadlineNs;
     private final AcquiredRecords records;
-    private final Uuid member = Uuid.randomUuid();
+    private final Uuid member;
 
     /** Validates the request, and sends nothing yet. */
     Receive(Call call, JsonNode body, TopicImage topic, Optional<SchemaRegistry> registry) {
+        this.member = call.client().runtime().randomUuid();
         if (topic.partitionCount() > HttpLimits.MAX_RECEIVE_PARTITIONS) {
             throw HttpError.invalid("topic " + topic.name() + " has more than " + HttpLimits.MAX_RECEIVE_PARTITIONS
                     + " partitions; receive from a view of it");
@@ -65,7 +66,7 @@ final class Receive {
         this.group = call.path("group");
         this.topic = topic;
         this.maxRecords = Call.integer(body, "maxRecords", 1, 1, HttpLimits.MAX_RECEIPTS);
-        this.deadlineNs = System.nanoTime()
+        this.deadlineNs = call.client().runtime().nowNs()
                 + TimeUnit.MILLISECONDS.toNanos(Call.integer(body, "waitMs", DEFAULT_WAIT_MS, 0, MAX_WAIT_MS));
         this.records = new AcquiredRecords(call, registry, maxRecords);
     }
@@ -89,7 +90,8 @@ final class Receive {
             ShareFetchResponseData response, CompletableFuture<Void> undelivered) {
         List<PartitionData> partitions = new ArrayList<>();
         response.responses().forEach(one -> partitions.addAll(one.partitions()));
-        Collections.shuffle(partitions);
+        Collections.shuffle(
+                partitions, new Random(call.client().runtime().fastRandom().nextLong()));
         List<Lock> acquired = partitions.stream()
                 .flatMap(one -> AcquiredRecords.locks(one).stream())
                 .toList();
@@ -113,7 +115,9 @@ final class Receive {
     private ShareFetchRequestData request() {
         FetchTopic wanted = new FetchTopic().setTopicId(topic.id());
         int count = topic.partitionCount();
-        int first = ThreadLocalRandom.current()
+        int first = call.client()
+                .runtime()
+                .fastRandom()
                 .nextInt(count); // so that one partition's backlog does not starve the others
         for (int i = 0; i < count; i++) {
             wanted.partitions().add(new FetchPartition().setPartitionIndex((first + i) % count));
@@ -133,7 +137,8 @@ final class Receive {
     }
 
     private long remainingMs() {
-        return TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+        return TimeUnit.NANOSECONDS.toMillis(
+                deadlineNs - call.client().runtime().nowNs());
     }
 
     private void checkErrors(ShareFetchResponseData response, List<PartitionData> partitions) {

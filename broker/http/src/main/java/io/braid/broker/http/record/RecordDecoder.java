@@ -7,6 +7,7 @@ import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaId;
 import io.braid.broker.schema.SchemaRegistry;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +35,13 @@ final class RecordDecoder {
     /** The time after which a scan yields its thread, because decoding costs far more than reading. */
     private static final long SCAN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private final NodeRuntime runtime;
     private final Optional<SchemaRegistry> registry;
     private final Executor threads;
     private long scanUntilNs;
 
-    private RecordDecoder(Optional<SchemaRegistry> registry, Executor threads) {
+    private RecordDecoder(NodeRuntime runtime, Optional<SchemaRegistry> registry, Executor threads) {
+        this.runtime = runtime;
         this.registry = registry;
         this.threads = threads;
     }
@@ -51,7 +54,9 @@ final class RecordDecoder {
             throw HttpError.invalid("decode=true requires a schema registry; set schema.registry.url on the node");
         }
         return new RecordDecoder(
-                wanted ? registry : Optional.empty(), call.client().executor());
+                call.client().runtime(),
+                wanted ? registry : Optional.empty(),
+                call.client().executor());
     }
 
     /**
@@ -80,7 +85,7 @@ final class RecordDecoder {
 
     /** Starts a new period for {@link #hasTime}, after the caller has yielded its thread. */
     void restartClock() {
-        scanUntilNs = System.nanoTime() + SCAN_NS;
+        scanUntilNs = runtime.nowNs() + SCAN_NS;
     }
 
     private static Set<SchemaId> missing(SchemaRegistry schemas, List<Fetched> all, Map<Integer, Long> from) {
@@ -104,7 +109,7 @@ final class RecordDecoder {
 
     /** Returns whether the scan of the current fetch may continue. The next fetch resumes where it stops. */
     boolean hasTime() {
-        return registry.isEmpty() || System.nanoTime() - scanUntilNs < 0;
+        return registry.isEmpty() || runtime.nowNs() - scanUntilNs < 0;
     }
 
     /** Returns the decoded key, or empty if it names no schema. */

@@ -4,10 +4,8 @@ import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,6 +106,6 @@ final class RecordEventStream {
     }
 
     private void retryAfter(long ms) {
-        CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(this::next);
+        source.after(ms).execute(this::next);
     }
 }

@@ -34,7 +34,7 @@ final class RecordReading {
     private final RecordQuery query;
     private final RecordDecoder decoder;
     private final RecordPage page;
-    private final long startNs = System.nanoTime();
+    private final long startNs;
     private RecordMerge merge;
     private long scannedBytes;
     private long scannedRecords;
@@ -46,6 +46,7 @@ final class RecordReading {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
+        this.startNs = source.runtime().nowNs();
         this.page = new RecordPage(query);
     }
 
@@ -129,7 +130,10 @@ final class RecordReading {
         if (page.isFull()) {
             return CompletableFuture.completedFuture(toResponse());
         }
-        if (left <= 0 || overQuota || merge.heldBytes() > MAX_HELD_BYTES || System.nanoTime() - startNs > MAX_NS) {
+        if (left <= 0
+                || overQuota
+                || merge.heldBytes() > MAX_HELD_BYTES
+                || source.runtime().nowNs() - startNs > MAX_NS) {
             while (!page.isFull()) {
                 Optional<StoredRecord> rest = merge.poll();
                 if (rest.isEmpty()) {

@@ -189,7 +189,8 @@ public final class RecordRoutes {
     /** Parses a body, and charges the records to the memory budget in place of the body. */
     private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body) {
         Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
-            List<NewRecord> records = RecordParser.parse(body, System.currentTimeMillis());
+            List<NewRecord> records =
+                    RecordParser.parse(body, call.client().runtime().wallMs());
             long bytes = records.stream().mapToLong(NewRecord::heldBytes).sum();
             call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
             return CompletableFuture.completedFuture(records);

@@ -6,6 +6,7 @@ import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -141,8 +143,7 @@ public final class RecordSource {
             if (waitedMs + pauseMs > MAX_QUOTA_WAIT_MS) {
                 throw overQuota();
             }
-            return CompletableFuture.runAsync(
-                            () -> {}, CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS))
+            return CompletableFuture.runAsync(() -> {}, after(pauseMs))
                     .thenCompose(waited -> fetchWithinQuota(positions, maxBytes, waitedMs + pauseMs));
         });
     }
@@ -208,5 +209,14 @@ public final class RecordSource {
             }
             return times;
         });
+    }
+
+    NodeRuntime runtime() {
+        return client.runtime();
+    }
+
+    /** Returns an executor that runs each task after a pause. */
+    Executor after(long ms) {
+        return runtime().delayed(ms, TimeUnit.MILLISECONDS, client.executor());
     }
 }

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -82,7 +81,7 @@ final class RecordWriting {
             List<NewRecord> records,
             OptionalLong onlyAt) {
         RecordWriting writing = new RecordWriting(client, writers, topic, tag, onlyAt);
-        int withoutKey = ThreadLocalRandom.current().nextInt(topic.partitionCount());
+        int withoutKey = client.runtime().fastRandom().nextInt(topic.partitionCount());
         for (NewRecord record : records) {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
         }

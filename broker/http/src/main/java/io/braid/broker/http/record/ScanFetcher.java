@@ -61,7 +61,7 @@ final class ScanFetcher {
      * @param beforeWaiting see {@link RecordDecoder#prepare}
      */
     CompletableFuture<?> fetch(Predicate<Lane> wanted, int laneBytes, int maxWaitMs, LongConsumer beforeWaiting) {
-        long nowNs = System.nanoTime();
+        long nowNs = source.runtime().nowNs();
         retryAtNs.values().removeIf(atNs -> atNs - nowNs <= 0);
         Set<Lane> busy = new HashSet<>(retryAtNs.keySet());
         inFlight.values().forEach(request -> busy.addAll(request.lanes()));
@@ -160,7 +160,9 @@ final class ScanFetcher {
             }
             for (Lane lane : request.lanes()) {
                 lane.buffered().forEach(received::add);
-                lane.obstacle().ifPresent(reason -> retryAtNs.put(lane, System.nanoTime() + RETRY_NS));
+                lane.obstacle()
+                        .ifPresent(
+                                reason -> retryAtNs.put(lane, source.runtime().nowNs() + RETRY_NS));
             }
         }
         return received;

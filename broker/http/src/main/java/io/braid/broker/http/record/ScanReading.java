@@ -14,13 +14,14 @@ final class ScanReading {
     private final ScanFetcher fetcher;
     private final RecordPage page;
     private final ScanCursor start;
-    private final long startNs = System.nanoTime();
+    private final long startNs;
     private int throttledMs;
 
     private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
+        this.startNs = source.runtime().nowNs();
         this.progress = new ScanProgress(source.topic(), source.shards(), source.selected(), from);
         this.fetcher = new ScanFetcher(source, progress, decoder);
         this.page = new RecordPage(query);
@@ -68,7 +69,7 @@ final class ScanReading {
     }
 
     private boolean isLate() {
-        return System.nanoTime() - startNs > RecordReading.MAX_NS;
+        return source.runtime().nowNs() - startNs > RecordReading.MAX_NS;
     }
 
     /** Returns whether the oldest batch may not have arrived yet, and there is room for it. */

@@ -8,6 +8,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.PartitionOffset;
@@ -82,6 +83,10 @@ final class ScanSource {
         return partitions.topic();
     }
 
+    NodeRuntime runtime() {
+        return client.runtime();
+    }
+
     Executor executor() {
         return client.executor();
     }
@@ -89,8 +94,7 @@ final class ScanSource {
     /** Returns a future that completes on an HTTP thread after a delay. */
     CompletableFuture<Void> after(long ms) {
         return CompletableFuture.runAsync(
-                () -> {},
-                ms == 0 ? executor() : CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, executor()));
+                () -> {}, ms == 0 ? executor() : client.runtime().delayed(ms, TimeUnit.MILLISECONDS, executor()));
     }
 
     /** Groups items by the leader of their shard, which may be {@link ShardImage#NO_LEADER}. */

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Gathers the activity of a link from all brokers, and reports this broker's part to the others. Thread-safe. */
 public final class Activities {
@@ -105,9 +104,9 @@ public final class Activities {
                                 maxPartitions)));
     }
 
-    private static CompletableFuture<MirrorActivity> orUnavailable(
-            int broker, CompletableFuture<MirrorActivity> report) {
-        return report.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    private CompletableFuture<MirrorActivity> orUnavailable(int broker, CompletableFuture<MirrorActivity> report) {
+        return metadata.runtime()
+                .orTimeout(report, TIMEOUT)
                 .exceptionally(failure -> MirrorActivity.unavailable(
                         "broker " + broker + " did not report its partitions: " + SourceConnector.describe(failure)));
     }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -112,10 +111,13 @@ public final class CopyEnds {
     }
 
     private CompletableFuture<CopyEndsResponse> serve(CopyEndsRequest request) {
-        return metadata.awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_WAIT_MS)
-                .thenCompose(current -> current ? serve(request, metadata.image()) : failed("its metadata is behind"))
-                .thenApply(ends -> new CopyEndsResponse("", ends))
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return metadata.runtime()
+                .orTimeout(
+                        metadata.awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_WAIT_MS)
+                                .thenCompose(current ->
+                                        current ? serve(request, metadata.image()) : failed("its metadata is behind"))
+                                .thenApply(ends -> new CopyEndsResponse("", ends)),
+                        TIMEOUT)
                 .exceptionally(CopyEnds::failure);
     }
 

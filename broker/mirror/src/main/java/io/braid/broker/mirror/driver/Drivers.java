@@ -7,7 +7,7 @@ import io.braid.broker.mirror.sync.LinkSync;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -48,11 +47,14 @@ public final class Drivers implements AutoCloseable {
             CopyEnds copyEnds,
             UnsettledCopies unsettled,
             long quietMs,
-            Activities activities) {}
+            Activities activities) {
+        NodeRuntime runtime() {
+            return metadata.runtime();
+        }
+    }
 
     private final Node node;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, new DefaultThreadFactory("braid-mirror-driver", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread;
     /** Changed only by the driver thread. */
     private final Map<Uuid, LinkDriver> drivers = new ConcurrentHashMap<>();
 
@@ -64,7 +66,7 @@ public final class Drivers implements AutoCloseable {
 
     public Drivers(Node node) {
         this.node = node;
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.thread = NodeRuntime.discarding(node.runtime().scheduler("braid-mirror-driver"));
     }
 
     /** Returns the running broker that drives a link. It changes only if that broker stops or another one starts. */
@@ -111,7 +113,7 @@ public final class Drivers implements AutoCloseable {
         for (MirrorLink link : mine.values()) {
             try {
                 busy |= drivers.computeIfAbsent(link.id(), id -> new LinkDriver(node, link, this::wake))
-                        .poll(image, link, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                        .poll(image, link, node.runtime().monotonicMs());
             } catch (RuntimeException e) {
                 LOG.error("event=mirror_driver_failed link={}", link.name(), e);
                 Optional.ofNullable(drivers.remove(link.id())).ifPresent(LinkDriver::close);

@@ -145,7 +145,7 @@ final class LinkDriver implements AutoCloseable {
         }
 
         private SourceEnds source() {
-            sourceEnds = Optional.of(sourceEnds.orElseGet(() -> new SourceEnds(node.logins())));
+            sourceEnds = Optional.of(sourceEnds.orElseGet(() -> new SourceEnds(node.runtime(), node.logins())));
             return sourceEnds.get();
         }
 

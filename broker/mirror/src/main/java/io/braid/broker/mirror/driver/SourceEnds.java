@@ -10,7 +10,7 @@ import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.TopicImage;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,13 +36,8 @@ final class SourceEnds implements AutoCloseable {
 
     private static final long BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("braid-mirror-promotion", true));
+    private final NodeRuntime runtime;
+    private final ThreadPoolExecutor thread;
 
     private final PermittedLogins logins;
     private Optional<SourceLeaders> leaders = Optional.empty();
@@ -56,7 +51,7 @@ final class SourceEnds implements AutoCloseable {
                     if (restart) {
                         closeWatches(id -> id == promotion.id()
                                 || link.promotion(id).map(Promotion::done).orElse(true));
-                        SourceWatch.open(link, logins.settingsOf(link.source()))
+                        SourceWatch.open(runtime, link, logins.settingsOf(link.source()))
                                 .ifPresent(watch -> watches.put(promotion.id(), watch));
                     }
                     return Optional.ofNullable(watches.get(promotion.id()))
@@ -73,8 +68,10 @@ final class SourceEnds implements AutoCloseable {
         }
     }
 
-    SourceEnds(PermittedLogins logins) {
+    SourceEnds(NodeRuntime runtime, PermittedLogins logins) {
+        this.runtime = runtime;
         this.logins = logins;
+        this.thread = runtime.pool("braid-mirror-promotion", 1, 10, new LinkedBlockingQueue<>());
     }
 
     /** Implements {@link PromotionCalls#sourceEnds}. */
@@ -85,15 +82,15 @@ final class SourceEnds implements AutoCloseable {
     private List<SourceEnd> readWithRetries(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
         if (leaders.filter(open -> open.serves(link)).isEmpty()) {
             disconnect();
-            leaders = Optional.of(new SourceLeaders(link, logins));
+            leaders = Optional.of(new SourceLeaders(runtime, link, logins));
         }
-        long startNs = System.nanoTime();
+        long startNs = runtime.nowNs();
         while (true) {
             try {
                 return readOnce(leaders.get(), partitions, copies);
             } catch (SyncException e) {
                 leaders.get().forgetMetadata();
-                if (thread.isShutdown() || System.nanoTime() - startNs > RETRY_NS) {
+                if (thread.isShutdown() || runtime.nowNs() - startNs > RETRY_NS) {
                     throw e;
                 }
                 LockSupport.parkNanos(BACKOFF_NS);

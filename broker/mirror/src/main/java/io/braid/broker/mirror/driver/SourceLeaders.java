@@ -10,10 +10,8 @@ import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,14 +39,13 @@ final class SourceLeaders implements AutoCloseable {
     private MetadataResponseData metadata = new MetadataResponseData();
     private int nextAddress;
 
-    SourceLeaders(MirrorLink link, PermittedLogins logins) {
+    SourceLeaders(NodeRuntime runtime, MirrorLink link, PermittedLogins logins) {
         source = link.source();
         SourceSettings settings = logins.settingsOf(source);
-        group = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("braid-mirror-ends", true), NioIoHandler.newFactory());
+        group = runtime.eventLoops("braid-mirror-ends", 1);
         try {
-            connector =
-                    new SourceConnector(link.name(), settings, group.next(), new LargeFrames(LeaderEnds.FETCH_BYTES));
+            connector = new SourceConnector(
+                    runtime, link.name(), settings, group.next(), new LargeFrames(LeaderEnds.FETCH_BYTES));
         } catch (RuntimeException e) {
             var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
             throw e;

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -81,19 +80,21 @@ public record UnsettledCopies(
 
     /** Queries the shards last, which proves that this broker still led them when its fetcher responded. */
     private CompletableFuture<UnsettledCopiesResponse> serve(UnsettledCopiesRequest request) {
-        return metadata.awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_WAIT_MS)
-                .thenCompose(current -> current
-                        ? fetchers.active(request)
-                        : CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception()))
-                .thenCompose(active -> Futures.concat(request.shards().stream()
-                                .map(shard -> withOpenTransactions(shard, request.scope()))
-                                .toList())
-                        .thenApply(open ->
-                                Stream.concat(active.stream(), open.stream()).toList()))
-                .thenApply(all -> all.size() > MAX_PARTITIONS
-                        ? new UnsettledCopiesResponse()
-                        : new UnsettledCopiesResponse(true, all))
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return metadata.runtime()
+                .orTimeout(
+                        metadata.awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_WAIT_MS)
+                                .thenCompose(current -> current
+                                        ? fetchers.active(request)
+                                        : CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception()))
+                                .thenCompose(active -> Futures.concat(request.shards().stream()
+                                                .map(shard -> withOpenTransactions(shard, request.scope()))
+                                                .toList())
+                                        .thenApply(open -> Stream.concat(active.stream(), open.stream())
+                                                .toList()))
+                                .thenApply(all -> all.size() > MAX_PARTITIONS
+                                        ? new UnsettledCopiesResponse()
+                                        : new UnsettledCopiesResponse(true, all)),
+                        TIMEOUT)
                 .exceptionally(failure -> new UnsettledCopiesResponse());
     }
 

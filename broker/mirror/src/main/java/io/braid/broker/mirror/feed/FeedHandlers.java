@@ -15,7 +15,6 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -61,10 +60,10 @@ public record FeedHandlers(
     }
 
     /** Returns the read of one of {@code streams} journals, which share the response and the heap budget equally. */
-    static ChangeJournal.Read read(FeedCursor after, int streams) {
+    ChangeJournal.Read read(FeedCursor after, int streams) {
         return new ChangeJournal.Read(
                 after,
-                ThreadLocalRandom.current().nextLong() | 1,
+                metadata.runtime().fastRandom().nextLong() | 1,
                 Math.max(1, FeedApis.PAGE_ITEMS / streams),
                 Runtime.getRuntime().maxMemory() / JOURNAL_HEAP_DIVISOR / streams);
     }

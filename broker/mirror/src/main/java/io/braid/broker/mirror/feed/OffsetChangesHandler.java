@@ -43,7 +43,7 @@ final class OffsetChangesHandler extends FeedHandler<ChangesRequest, ChangesResp
         List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
         for (Leader leader : led) {
             parts.add(node.groups()
-                    .changes(leader.stream(), FeedHandlers.read(request.cursor(leader.stream()), led.size()))
+                    .changes(leader.stream(), node.read(request.cursor(leader.stream()), led.size()))
                     .thenApplyAsync(
                             found -> found.map(page -> part(leader, page, visible)).stream()
                                     .toList(),

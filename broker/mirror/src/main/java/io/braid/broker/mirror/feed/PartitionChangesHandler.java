@@ -41,7 +41,7 @@ final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesR
         for (Leader leader : led) {
             int shard = leader.stream();
             parts.add(node.shards()
-                    .changes(shard, FeedHandlers.read(request.cursor(shard), led.size()))
+                    .changes(shard, node.read(request.cursor(shard), led.size()))
                     .thenApplyAsync(
                             found -> found.map(changes -> part(shard, changes, prefixes)).stream()
                                     .toList(),

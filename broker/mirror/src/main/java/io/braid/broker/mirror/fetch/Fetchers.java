@@ -10,13 +10,13 @@ import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -34,7 +34,11 @@ public final class Fetchers implements AutoCloseable {
             TopicSettingsCache settings,
             SourceChanges.Factory feeds,
             PermittedLogins logins,
-            FetchLimits limits) {}
+            FetchLimits limits) {
+        NodeRuntime runtime() {
+            return metadata.runtime();
+        }
+    }
 
     private final Node node;
     private final LargeFrames largeResponses;
@@ -76,7 +80,7 @@ public final class Fetchers implements AutoCloseable {
     public CompletableFuture<List<TopicPartition>> active(UnsettledCopiesRequest request) {
         CompletableFuture<List<TopicPartition>> response = new CompletableFuture<>();
         Optional.ofNullable(threads.get(request.linkId())).ifPresent(thread -> thread.listActive(request, response));
-        return response.orTimeout(CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return node.runtime().orTimeout(response, CONFIRM_TIMEOUT_MS);
     }
 
     @Override

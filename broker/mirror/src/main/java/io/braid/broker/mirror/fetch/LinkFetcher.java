@@ -10,7 +10,6 @@ import io.braid.image.MirrorLink;
 import io.braid.image.Promotion;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -305,7 +304,7 @@ final class LinkFetcher {
     }
 
     long nowMs() {
-        return NodeRuntime.SYSTEM.steadyMs();
+        return node.runtime().steadyMs();
     }
 
     /** Polls soon, once for any number of calls. */

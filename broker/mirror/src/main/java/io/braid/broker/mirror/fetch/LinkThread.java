@@ -9,9 +9,6 @@ import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,14 +40,14 @@ final class LinkThread {
 
     // Owned by the loop.
     private LinkFetcher fetcher;
-    private long startedNs = System.nanoTime() - RESTART_NS;
+    private long startedNs;
 
     LinkThread(Fetchers.Node node, Uuid linkId, LargeFrames largeResponses) {
         this.node = node;
         this.linkId = linkId;
         this.largeResponses = largeResponses;
-        this.group = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("braid-mirror-fetch", true), NioIoHandler.newFactory());
+        this.startedNs = node.runtime().nowNs() - RESTART_NS;
+        this.group = node.runtime().eventLoops("braid-mirror-fetch", 1);
         this.loop = group.next();
         loop.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -65,10 +62,11 @@ final class LinkThread {
             if (fetcher != null && !fetcher.serves(link)) {
                 stopFetcher();
             }
-            if (fetcher == null && System.nanoTime() - startedNs >= RESTART_NS) {
-                startedNs = System.nanoTime();
+            if (fetcher == null && node.runtime().nowNs() - startedNs >= RESTART_NS) {
+                startedNs = node.runtime().nowNs();
                 SourceSettings settings = node.logins().settingsOf(link.source());
-                SourceConnector connector = new SourceConnector(link.name(), settings, loop, largeResponses);
+                SourceConnector connector =
+                        new SourceConnector(node.runtime(), link.name(), settings, loop, largeResponses);
                 fetcher = new LinkFetcher(node, connector, totals, image, link);
             }
             if (fetcher != null) {

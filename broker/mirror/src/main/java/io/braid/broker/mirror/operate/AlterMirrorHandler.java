@@ -97,7 +97,7 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
     private CompletableFuture<AlterMirrorResponse> create(String name, Properties properties) {
         return withSource(
                 name,
-                Uuid.randomUuid(),
+                metadata.runtime().randomUuid(),
                 properties.bootstrapServers().orElse(""),
                 properties.settings().orElse(SecretSettings.NONE),
                 source -> new MirrorChange.CreateLink(
@@ -151,7 +151,7 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
                 ? List.of()
                 : List.of(shortened(
                         "these client settings have no effect on a link: " + String.join(", ", settings.ignored())));
-        CompletableFuture<String> probed = probe.clusterId(name, settings);
+        CompletableFuture<String> probed = probe.clusterId(metadata.runtime(), name, settings);
         SecretSettings accepted = SecretSettings.of(settings.accepted());
         return probed.thenCompose(clusterId -> submit(
                         linkId, change.apply(new MirrorSource(settings.toString(), accepted, clusterId)), warnings))

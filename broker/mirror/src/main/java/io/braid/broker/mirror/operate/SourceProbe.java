@@ -6,10 +6,8 @@ import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,19 +31,16 @@ final class SourceProbe {
     private final Semaphore running = new Semaphore(MAX_RUNNING);
 
     /** Returns the source's cluster id, or fails with a message for the operator. */
-    CompletableFuture<String> clusterId(String link, SourceSettings settings) {
+    CompletableFuture<String> clusterId(NodeRuntime runtime, String link, SourceSettings settings) {
         if (!running.tryAcquire()) {
             return CompletableFuture.failedFuture(new IllegalStateException(
                     "this broker is already connecting to " + MAX_RUNNING + " sources; try again in a few seconds"));
         }
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("braid-mirror-probe", true), NioIoHandler.newFactory());
+        EventLoopGroup group = runtime.eventLoops("braid-mirror-probe", 1);
         CompletableFuture<SourceConnector> connector = CompletableFuture.supplyAsync(
-                () -> new SourceConnector(link, settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES)),
+                () -> new SourceConnector(runtime, link, settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES)),
                 group.next());
-        return connector
-                .thenCompose(SourceProbe::askAll)
-                .orTimeout(AlterMirrorRequest.SOURCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return runtime.orTimeout(connector.thenCompose(SourceProbe::askAll), AlterMirrorRequest.SOURCE_TIMEOUT)
                 .handle((id, failure) -> {
                     var unused = connector.thenAcceptAsync(SourceConnector::close, group.next());
                     var unusedShutdown = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);

@@ -8,6 +8,7 @@ import io.braid.protocol.BraidIdentity;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ public final class SourceConnector implements AutoCloseable {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
+    private final NodeRuntime runtime;
     private final SourceSettings settings;
     private final ClientSecurity security;
     private final ConnectOptions options;
@@ -45,7 +47,9 @@ public final class SourceConnector implements AutoCloseable {
      * @param largeResponses the memory that responses above 4 MiB share
      * @throws IllegalArgumentException if a key or certificate is invalid, or the login fails
      */
-    public SourceConnector(String link, SourceSettings settings, EventLoop loop, LargeFrames largeResponses) {
+    public SourceConnector(
+            NodeRuntime runtime, String link, SourceSettings settings, EventLoop loop, LargeFrames largeResponses) {
+        this.runtime = runtime;
         this.settings = settings;
         this.security = ClientSecurity.of(settings.accepted());
         this.options = new ConnectOptions(
@@ -60,6 +64,10 @@ public final class SourceConnector implements AutoCloseable {
                 .kafka(ApiKeys.API_VERSIONS)
                 .kafka(ApiKeys.SASL_HANDSHAKE)
                 .kafka(ApiKeys.SASL_AUTHENTICATE);
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
     }
 
     public SourceSettings settings() {

@@ -6,6 +6,7 @@ import io.braid.broker.mirror.sync.SourceCatalog;
 import io.braid.broker.mirror.sync.SourceTopic;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,30 +27,33 @@ import org.apache.kafka.common.errors.AuthorizationException;
 public final class BraidCatalog implements SourceCatalog {
     private static final long RECHECK_NS = TimeUnit.MINUTES.toNanos(5);
 
+    private final NodeRuntime runtime;
     private final MirrorLink link;
     private final SourceSettings settings;
     private final KafkaCatalog kafka;
     private Optional<Feeds> feeds;
-    private long checkedNs = System.nanoTime();
+    private long checkedNs;
 
     private record Feeds(FeedSession session, TopicFeed topics, OffsetFeed offsets) {}
 
     /** Implements {@link SourceCatalog.Factory}. */
-    public BraidCatalog(MirrorLink link, SourceSettings settings, Admin admin) {
+    public BraidCatalog(NodeRuntime runtime, MirrorLink link, SourceSettings settings, Admin admin) {
+        this.runtime = runtime;
         this.link = link;
         this.settings = settings;
+        this.checkedNs = runtime.nowNs();
         this.kafka = new KafkaCatalog(admin);
         this.feeds = open();
     }
 
     private Optional<Feeds> open() {
-        return FeedSession.open(link, settings)
+        return FeedSession.open(runtime, link, settings)
                 .map(session -> new Feeds(session, new TopicFeed(session), new OffsetFeed(session, kafka)));
     }
 
     private <T> T read(Function<Feeds, T> byChange, Supplier<T> completely) {
-        if (feeds.isEmpty() && System.nanoTime() - checkedNs >= RECHECK_NS) {
-            checkedNs = System.nanoTime();
+        if (feeds.isEmpty() && runtime.nowNs() - checkedNs >= RECHECK_NS) {
+            checkedNs = runtime.nowNs();
             feeds = open();
         }
         try {
@@ -57,7 +61,7 @@ public final class BraidCatalog implements SourceCatalog {
         } catch (SyncException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 close();
-                checkedNs = System.nanoTime() - RECHECK_NS;
+                checkedNs = runtime.nowNs() - RECHECK_NS;
             }
             throw e;
         }

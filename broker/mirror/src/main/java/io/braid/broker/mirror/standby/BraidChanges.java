@@ -7,6 +7,7 @@ import io.braid.broker.feed.ShardPartitionsRequest;
 import io.braid.broker.feed.ShardPartitionsResponse;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,18 +30,21 @@ public final class BraidChanges implements SourceChanges {
     /** The number of listed partitions per poll. */
     private static final int LISTED_PER_POLL = 2_000;
 
+    private final NodeRuntime runtime;
     private final EventLoop loop;
     private final List<String> prefixes;
     private final FeedBrokers brokers;
     private final FeedRounds rounds;
     private final ArrayDeque<Change> listed = new ArrayDeque<>();
-    private long nextRoundNs = System.nanoTime();
+    private long nextRoundNs;
 
-    private BraidChanges(EventLoop loop, List<String> prefixes, FeedBrokers brokers) {
+    private BraidChanges(NodeRuntime runtime, EventLoop loop, List<String> prefixes, FeedBrokers brokers) {
+        this.runtime = runtime;
         this.loop = loop;
         this.prefixes = prefixes;
         this.brokers = brokers;
-        this.rounds = new FeedRounds(FeedApis.PARTITION_CHANGES, prefixes, brokers, loop, this::list);
+        this.nextRoundNs = runtime.nowNs();
+        this.rounds = new FeedRounds(runtime, FeedApis.PARTITION_CHANGES, prefixes, brokers, loop, this::list);
     }
 
     /**
@@ -56,20 +60,20 @@ public final class BraidChanges implements SourceChanges {
                     }
                 })
                 .thenApply(offered -> offered
-                        ? Optional.of(new BraidChanges(connector.loop(), prefixes, brokers))
+                        ? Optional.of(new BraidChanges(connector.runtime(), connector.loop(), prefixes, brokers))
                         : Optional.empty());
     }
 
     @Override
     public CompletableFuture<Page> poll() {
-        long waitNs = nextRoundNs - System.nanoTime();
+        long waitNs = nextRoundNs - runtime.nowNs();
         if (waitNs > 0 && !listed.isEmpty()) {
             return CompletableFuture.completedFuture(page(false));
         }
         CompletableFuture<Void> due = new CompletableFuture<>();
         var unused = loop.schedule(() -> due.complete(null), waitNs, TimeUnit.NANOSECONDS);
         return due.thenCompose(now -> {
-                    nextRoundNs = System.nanoTime() + ROUND_NS;
+                    nextRoundNs = runtime.nowNs() + ROUND_NS;
                     return rounds.run();
                 })
                 .thenApply(this::page);
@@ -98,7 +102,7 @@ public final class BraidChanges implements SourceChanges {
             }
             response.partitions().forEach(one -> listed.add(new Change(one.topic(), one.partition())));
             rounds.positions().onListed(listing, response.next());
-            return System.nanoTime() - nextRoundNs < 0 ? list(broker) : CompletableFuture.completedFuture(null);
+            return runtime.nowNs() - nextRoundNs < 0 ? list(broker) : CompletableFuture.completedFuture(null);
         });
     }
 

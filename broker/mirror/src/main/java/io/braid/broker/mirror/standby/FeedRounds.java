@@ -3,6 +3,7 @@ package io.braid.broker.mirror.standby;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangesRequest;
 import io.braid.broker.feed.ChangesResponse;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -40,6 +41,7 @@ final class FeedRounds {
         Throwable failure;
     }
 
+    private final NodeRuntime runtime;
     private final short apiKey;
     private final List<String> prefixes;
     private final FeedBrokers brokers;
@@ -52,11 +54,13 @@ final class FeedRounds {
 
     /** @param afterChanges runs for a broker after its changes in each round, before its next request */
     FeedRounds(
+            NodeRuntime runtime,
             short apiKey,
             List<String> prefixes,
             FeedBrokers brokers,
             EventLoop loop,
             IntFunction<CompletableFuture<Void>> afterChanges) {
+        this.runtime = runtime;
         this.apiKey = apiKey;
         this.prefixes = prefixes;
         this.brokers = brokers;
@@ -87,7 +91,7 @@ final class FeedRounds {
         long waitNs = MIN_WAIT_NS;
         for (int id : targets.stream().limit(FeedBrokers.MAX_BROKERS).toList()) {
             Broker broker = states.computeIfAbsent(id, unused -> new Broker());
-            if (!broker.busy && (broker.failure == null || System.nanoTime() - broker.failedAtNs >= RETRY_NS)) {
+            if (!broker.busy && (broker.failure == null || runtime.nowNs() - broker.failedAtNs >= RETRY_NS)) {
                 waitNs = Math.max(waitNs, Math.min(MAX_WAIT_NS, 2 * broker.lastDurationNs));
                 queries.add(query(id, broker, number));
             }
@@ -110,7 +114,7 @@ final class FeedRounds {
     }
 
     private CompletableFuture<Void> query(int id, Broker broker, long number) {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nowNs();
         broker.busy = true;
         return drain(id, number, MAX_REQUESTS)
                 .thenCompose(done -> afterChanges.apply(id))
@@ -118,8 +122,8 @@ final class FeedRounds {
                         (done, failure) -> {
                             broker.busy = false;
                             broker.failure = failure;
-                            broker.failedAtNs = System.nanoTime();
-                            broker.lastDurationNs = failure == null ? System.nanoTime() - startNs : 0;
+                            broker.failedAtNs = runtime.nowNs();
+                            broker.lastDurationNs = failure == null ? runtime.nowNs() - startNs : 0;
                             return null;
                         },
                         loop);

@@ -6,11 +6,9 @@ import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,22 +24,21 @@ final class FeedSession implements AutoCloseable {
     private final FeedBrokers brokers;
     private final List<String> prefixes;
 
-    private FeedSession(MirrorLink link, SourceSettings settings, EventLoopGroup group) {
+    private FeedSession(NodeRuntime runtime, MirrorLink link, SourceSettings settings, EventLoopGroup group) {
         this.group = group;
-        this.connector =
-                new SourceConnector(link.name(), settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES));
+        this.connector = new SourceConnector(
+                runtime, link.name(), settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES));
         this.brokers = new FeedBrokers(connector);
         this.prefixes = link.prefixes();
     }
 
     /** Returns a session, or empty if the link cannot use the source's feeds. */
-    static Optional<FeedSession> open(MirrorLink link, SourceSettings settings) {
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("braid-mirror-feed-" + link.name(), true), NioIoHandler.newFactory());
+    static Optional<FeedSession> open(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
+        EventLoopGroup group = runtime.eventLoops("braid-mirror-feed-" + link.name(), 1);
         FeedSession session = null;
         boolean offered = false;
         try {
-            FeedSession opened = new FeedSession(link, settings, group);
+            FeedSession opened = new FeedSession(runtime, link, settings, group);
             session = opened;
             offered = opened.call("open the change feed", () -> opened.brokers.offers(opened::probe));
             return offered ? Optional.of(opened) : Optional.empty();
@@ -62,6 +59,10 @@ final class FeedSession implements AutoCloseable {
     /** Returns the connections, which only the steps of {@link #call} may use. */
     FeedBrokers brokers() {
         return brokers;
+    }
+
+    NodeRuntime runtime() {
+        return connector.runtime();
     }
 
     EventLoop loop() {

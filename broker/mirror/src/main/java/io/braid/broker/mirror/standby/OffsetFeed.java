@@ -24,12 +24,14 @@ final class OffsetFeed {
     private final FeedSession session;
     private final KafkaCatalog kafka;
     private final FeedRounds rounds;
-    private long currentNs = System.nanoTime();
+    private long currentNs;
 
     OffsetFeed(FeedSession session, KafkaCatalog kafka) {
         this.session = session;
         this.kafka = kafka;
+        this.currentNs = session.runtime().nowNs();
         this.rounds = new FeedRounds(
+                session.runtime(),
                 FeedApis.OFFSET_CHANGES,
                 session.prefixes(),
                 session.brokers(),
@@ -54,9 +56,9 @@ final class OffsetFeed {
             }
             kafka.offsets(byGroup, sink);
         }
-        boolean stale = !round.current() && System.nanoTime() - currentNs >= STALE_NS;
+        boolean stale = !round.current() && session.runtime().nowNs() - currentNs >= STALE_NS;
         if (round.current() || stale) {
-            currentNs = System.nanoTime();
+            currentNs = session.runtime().nowNs();
         }
         if (stale) {
             throw new SyncException("cannot follow all group offsets, because a broker of the source is unavailable");

@@ -4,6 +4,7 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicScope;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class SourceWatch implements AutoCloseable {
     private SourceWatch(FeedSession session) {
         this.session = session;
         this.rounds = new FeedRounds(
+                session.runtime(),
                 FeedApis.PARTITION_CHANGES,
                 session.prefixes(),
                 session.brokers(),
@@ -34,8 +36,8 @@ public final class SourceWatch implements AutoCloseable {
     }
 
     /** Returns a watch, or empty if the link cannot use the source's feeds. */
-    public static Optional<SourceWatch> open(MirrorLink link, SourceSettings settings) {
-        return FeedSession.open(link, settings).map(SourceWatch::new);
+    public static Optional<SourceWatch> open(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
+        return FeedSession.open(runtime, link, settings).map(SourceWatch::new);
     }
 
     /**
@@ -45,7 +47,7 @@ public final class SourceWatch implements AutoCloseable {
      */
     public Optional<List<TopicPartition>> read(TopicScope scope, boolean first) {
         Set<TopicPartition> changed = new HashSet<>();
-        long startNs = System.nanoTime();
+        long startNs = session.runtime().nowNs();
         do {
             Round round = session.call(
                     "read the changed partitions", () -> rounds.run().thenApply(this::take));
@@ -57,7 +59,7 @@ public final class SourceWatch implements AutoCloseable {
                 return Optional.of(List.copyOf(changed));
             }
             LockSupport.parkNanos(PAUSE_NS);
-        } while (System.nanoTime() - startNs < CURRENT_TIMEOUT_NS && changed.size() < FeedRounds.MAX_WAITING);
+        } while (session.runtime().nowNs() - startNs < CURRENT_TIMEOUT_NS && changed.size() < FeedRounds.MAX_WAITING);
         return Optional.empty();
     }
 

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -199,15 +198,17 @@ final class ClusterOffsets implements OffsetTarget {
     }
 
     private CompletableFuture<LinkOffsetsResponse> serve(LinkOffsetsRequest request) {
-        return node.metadata()
-                .awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_TIMEOUT_MS)
-                .thenCompose(current -> node.metadata()
-                        .image()
-                        .mirrorLink(request.linkId())
-                        .filter(link -> current)
-                        .map(link -> new OffsetListing(node, link).read(request.from()))
-                        .orElseGet(() -> CompletableFuture.completedFuture(new LinkOffsetsResponse())))
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return node.runtime()
+                .orTimeout(
+                        node.metadata()
+                                .awaitImage(image -> image.version() >= request.imageVersion(), IMAGE_TIMEOUT_MS)
+                                .thenCompose(current -> node.metadata()
+                                        .image()
+                                        .mirrorLink(request.linkId())
+                                        .filter(link -> current)
+                                        .map(link -> new OffsetListing(node, link).read(request.from()))
+                                        .orElseGet(() -> CompletableFuture.completedFuture(new LinkOffsetsResponse()))),
+                        TIMEOUT)
                 .exceptionally(failure -> new LinkOffsetsResponse());
     }
 
@@ -217,7 +218,7 @@ final class ClusterOffsets implements OffsetTarget {
                 .exceptionally(failure -> Result.RETRY);
     }
 
-    private static <R> CompletableFuture<List<R>> orEmpty(CompletableFuture<List<R>> results) {
-        return results.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failure -> List.of());
+    private <R> CompletableFuture<List<R>> orEmpty(CompletableFuture<List<R>> results) {
+        return node.runtime().orTimeout(results, TIMEOUT).exceptionally(failure -> List.of());
     }
 }

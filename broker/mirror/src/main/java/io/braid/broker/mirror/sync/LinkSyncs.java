@@ -29,7 +29,11 @@ public final class LinkSyncs {
             GroupCoordinator groups,
             PeerCalls peers,
             Executor background,
-            ToIntBiFunction<ClusterImage, MirrorLink> drivers) {}
+            ToIntBiFunction<ClusterImage, MirrorLink> drivers) {
+        NodeRuntime runtime() {
+            return metadata.runtime();
+        }
+    }
 
     /**
      * This cluster's access control.
@@ -66,6 +70,7 @@ public final class LinkSyncs {
     public LinkSync start(MirrorLink link, SourceCatalog.Factory catalogs, PermittedLogins logins) {
         LocalLink local = new LocalLink(link.id(), metadata);
         return SyncThread.start(
+                metadata.runtime(),
                 link.name(),
                 new SyncRounds(
                         local,
@@ -75,7 +80,7 @@ public final class LinkSyncs {
                                 local,
                                 discovery,
                                 new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
-                        new OffsetSync(local, offsets, NodeRuntime.SYSTEM::steadyMs),
+                        new OffsetSync(local, offsets, metadata.runtime()::steadyMs),
                         new AccessSync(local, access)));
     }
 }

@@ -5,6 +5,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.common.Uuid;
@@ -12,6 +13,10 @@ import org.apache.kafka.common.errors.RetriableException;
 
 /** A link as the local metadata has it at each moment, for the sync thread. Thread-safe; {@link #submit} blocks. */
 record LocalLink(Uuid id, MetadataSource metadata) {
+    NodeRuntime runtime() {
+        return metadata.runtime();
+    }
+
     ClusterImage image() {
         return metadata.image();
     }

@@ -99,7 +99,7 @@ final class SyncRounds implements AutoCloseable {
             disconnect();
         }
         Schedule next = Collections.min(schedules, Comparator.comparingLong(each -> each.dueMs));
-        long waitMs = next.dueMs - nowMs();
+        long waitMs = next.dueMs - local.runtime().monotonicMs();
         if (waitMs > 0) {
             return Math.min(waitMs, INTERVAL_MS);
         }
@@ -179,7 +179,7 @@ final class SyncRounds implements AutoCloseable {
             source = null;
             topics.reset();
             offsets.reset();
-            schedules.forEach(each -> each.dueMs = nowMs());
+            schedules.forEach(each -> each.dueMs = local.runtime().monotonicMs());
             closing.catalog().close();
             closing.admin().close(Duration.ZERO);
         }
@@ -245,10 +245,6 @@ final class SyncRounds implements AutoCloseable {
         }
     }
 
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    }
-
     /** The timing and outcome of one kind of round. */
     private final class Schedule {
         private final long intervalMs;
@@ -256,7 +252,7 @@ final class SyncRounds implements AutoCloseable {
         /** Runs a round, and returns whether it read everything. */
         private final BooleanSupplier round;
 
-        private long dueMs = nowMs();
+        private long dueMs = local.runtime().monotonicMs();
         private long completeMs = dueMs;
         private boolean readsByChange;
         private long syncedMs = -1;
@@ -268,21 +264,24 @@ final class SyncRounds implements AutoCloseable {
         }
 
         boolean isCompleteRoundDue(boolean overflowed) {
-            return nowMs() - completeMs >= (overflowed ? OVERFLOW_INTERVAL_MS : COMPLETE_INTERVAL_MS);
+            return local.runtime().monotonicMs() - completeMs
+                    >= (overflowed ? OVERFLOW_INTERVAL_MS : COMPLETE_INTERVAL_MS);
         }
 
         void run() {
-            long startMs = nowMs();
-            long wallMs = System.currentTimeMillis();
+            long startMs = local.runtime().monotonicMs();
+            long wallMs = local.runtime().wallMs();
             long pauseMs = intervalMs;
             try {
                 boolean complete = round.getAsBoolean();
                 // The first round also connects and creates topics, so its duration says little about the next.
                 if (complete && syncedMs >= 0 && !readsByChange) {
-                    pauseMs = Math.max(intervalMs, Math.min(MAX_PAUSE_MS, IDLE_RATIO * (nowMs() - startMs)));
+                    pauseMs = Math.max(
+                            intervalMs,
+                            Math.min(MAX_PAUSE_MS, IDLE_RATIO * (local.runtime().monotonicMs() - startMs)));
                 }
                 readsByChange |= !complete;
-                completeMs = complete ? nowMs() : completeMs;
+                completeMs = complete ? local.runtime().monotonicMs() : completeMs;
                 syncedMs = wallMs;
                 error = "";
             } catch (RuntimeException e) {
@@ -290,7 +289,7 @@ final class SyncRounds implements AutoCloseable {
                 error = SyncNotes.cut(explained.getMessage());
                 throw explained;
             } finally {
-                dueMs = nowMs() + pauseMs;
+                dueMs = local.runtime().monotonicMs() + pauseMs;
                 publish();
             }
         }

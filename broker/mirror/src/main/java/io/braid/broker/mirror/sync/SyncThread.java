@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -30,14 +31,13 @@ final class SyncThread implements LinkSync {
     private final BlockingQueue<Request<?>> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private volatile boolean closed;
 
-    private SyncThread(String link, SyncRounds rounds) {
+    private SyncThread(NodeRuntime runtime, String link, SyncRounds rounds) {
         this.rounds = rounds;
-        this.thread = new Thread(this::run, "braid-mirror-sync-" + link);
-        thread.setDaemon(true);
+        this.thread = runtime.thread("braid-mirror-sync-" + link, this::run);
     }
 
-    static SyncThread start(String link, SyncRounds rounds) {
-        SyncThread sync = new SyncThread(link, rounds);
+    static SyncThread start(NodeRuntime runtime, String link, SyncRounds rounds) {
+        SyncThread sync = new SyncThread(runtime, link, rounds);
         sync.thread.start();
         return sync;
     }

@@ -1,0 +1,76 @@
+package io.braid.broker;
+
+import io.braid.broker.audit.AuditedAuthorizer;
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicSettings;
+import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.coordinator.CoordinatorLog;
+import io.braid.broker.coordinator.ShardCoordinatorLog;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.Shards;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.time.Duration;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Uuid;
+
+/** The services that most of a broker's components use. Thread-safe. */
+record BrokerContext(
+        NodeRuntime runtime,
+        NodeConfig config,
+        SessionMetadata metadata,
+        TopicSettingsCache topicSettings,
+        AuditedAuthorizer authorizer,
+        Shards shards,
+        LogDirectories logs,
+        PeerCalls peers,
+        RequestPools pools,
+        HeapShares heap,
+        DirectMemory memory,
+        ClientMemory clients,
+        NodeMetrics metrics) {
+    int id() {
+        return config.node().nodeId();
+    }
+
+    ConfigValues values() {
+        return config.values();
+    }
+
+    TopicSettings settings(TopicImage topic) {
+        return topicSettings.of(metadata.image(), topic);
+    }
+
+    int minInSyncReplicas(TopicImage topic) {
+        return settings(topic).minInsyncReplicas();
+    }
+
+    /** Returns 1 for a deleted topic. */
+    int minInSyncReplicas(Uuid topicId) {
+        return metadata.image().topic(topicId).map(this::minInSyncReplicas).orElse(1);
+    }
+
+    /** Returns the log of an internal topic. */
+    CoordinatorLog coordinatorLog(TopicImage topic, ToIntFunction<TopicImage> minInSyncReplicas) {
+        return new ShardCoordinatorLog(
+                shards,
+                topic,
+                () -> metadata.image().topic(topic.name()).orElse(topic),
+                minInSyncReplicas,
+                pools.coldReads());
+    }
+
+    PoolPolicy internalPools() {
+        return new PoolPolicy(config.quorum().shardsPerPool(), PoolPolicy.DEFAULT.minBrokers());
+    }
+
+    /** Returns whether the controllers have acknowledged a heartbeat within the session timeout. */
+    boolean hasLiveSession() {
+        return metadata.session()
+                .isAcknowledgedWithin(Duration.ofMillis(config.quorum().sessionTimeoutMs()));
+    }
+}

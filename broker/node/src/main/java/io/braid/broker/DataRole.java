@@ -1,0 +1,174 @@
+package io.braid.broker;
+
+import io.braid.broker.component.Component;
+import io.braid.broker.fetch.FetchHandler;
+import io.braid.broker.fetch.FetchLimits;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.http.cluster.RecentTraffic;
+import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.offset.DeleteRecordsHandler;
+import io.braid.broker.offset.DescribeProducersHandler;
+import io.braid.broker.offset.ListOffsetsHandler;
+import io.braid.broker.offset.OffsetForLeaderEpochHandler;
+import io.braid.broker.offset.PartitionLookup;
+import io.braid.broker.produce.ConfiguredTopicRules;
+import io.braid.broker.produce.ProduceHandler;
+import io.braid.broker.quota.AlterClientQuotasHandler;
+import io.braid.broker.quota.DescribeClientQuotasHandler;
+import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.quota.QuotaLevel;
+import io.braid.broker.quota.QuotasPageHandler;
+import io.braid.broker.quota.StoredLimits;
+import io.braid.broker.scan.ListMatchesHandler;
+import io.braid.broker.scan.LocateOffsetsHandler;
+import io.braid.broker.scan.ScanFetchHandler;
+import io.braid.broker.scan.ScanService;
+import io.braid.image.ClusterImage;
+import io.braid.image.ImageChanges;
+import io.braid.image.TopicImage;
+import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.network.SharedBudget;
+import io.braid.protocol.page.PageApis;
+import io.braid.protocol.scan.ScanApis;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Wires the requests that write and read records, and their quotas. Thread-safe after construction. */
+final class DataRole implements Component {
+    private static final int MAX_FETCH_WAIT_MS = 5 * 60_000;
+    private static final long TRAFFIC_INTERVAL_MS = 10_000;
+
+    private final BrokerContext node;
+    private final StoredLimits stored;
+    private final QuotaAccounts quotas;
+    private final ProduceHandler produce;
+    private final FetchHandler fetch;
+    private final ScanService scans;
+    private final ScanFetchHandler scan;
+    private long publishedNs; // owned by the timer thread
+
+    DataRole(BrokerContext node, StoredLimits stored) {
+        this.node = node;
+        this.stored = stored;
+        quotas = new QuotaAccounts(node.runtime()::nowNs, node.metrics().quotas());
+        produce = new ProduceHandler(
+                node.id(),
+                node.shards(),
+                node.metadata(),
+                new ConfiguredTopicRules(node.topicSettings(), stored::writeBlock),
+                node.authorizer(),
+                node.pools().checkers(),
+                node.metrics().traffic(),
+                node.clients().responses());
+        fetch = new FetchHandler(
+                node.id(),
+                node.config().requests().rackAwareFetch(),
+                node.shards(),
+                node.metadata(),
+                node.pools().coldReads(),
+                new FetchLimits(
+                        node.config().requests().fetchMaxBytes(),
+                        node.clients().sessionSlots(),
+                        node.clients().sessionHeap(),
+                        MAX_FETCH_WAIT_MS,
+                        node.memory().fetchBytes()),
+                node.metrics().traffic(),
+                node.authorizer(),
+                quotas::readQuota);
+        scans = new ScanService(
+                node.shards(),
+                node.metadata(),
+                node.authorizer(),
+                node.pools().coldReads(),
+                fetch.limits(),
+                fetch.budget(),
+                node.clients().responses(),
+                quotas::readQuota,
+                node.metrics().traffic());
+        scan = new ScanFetchHandler(scans);
+    }
+
+    StoredLimits stored() {
+        return stored;
+    }
+
+    QuotaAccounts quotas() {
+        return quotas;
+    }
+
+    ProduceHandler produce() {
+        return produce;
+    }
+
+    FetchHandler fetch() {
+        return fetch;
+    }
+
+    /** Makes a client's waiting fetch or scan respond immediately. Call on the event loop of its connection. */
+    void endWait(ConnectionState client) {
+        fetch.endWait(client);
+        scan.endWait(client);
+    }
+
+    @Override
+    public void addTo(HandlerTable.Builder table) {
+        PartitionLookup lookup = new PartitionLookup(
+                node.shards(), node.metadata(), node.authorizer(), node.pools().coldReads());
+        table.kafka(ApiKeys.PRODUCE, produce)
+                .kafka(ApiKeys.FETCH, fetch)
+                .kafka(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(lookup))
+                .kafka(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(lookup))
+                .kafka(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(lookup))
+                .kafka(
+                        ApiKeys.DELETE_RECORDS,
+                        new DeleteRecordsHandler(node.runtime(), lookup, node.topicSettings()::of));
+        table.vendor(ScanApis.api(ScanApis.SCAN_FETCH), scan)
+                .vendor(ScanApis.api(ScanApis.LOCATE_OFFSETS), new LocateOffsetsHandler(scans))
+                .vendor(ScanApis.api(ScanApis.LIST_MATCHES), new ListMatchesHandler(scans));
+        table.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(node.metadata()))
+                .vendor(
+                        PageApis.api(PageApis.QUOTAS),
+                        new QuotasPageHandler(node.metadata(), node.pools().background()))
+                .kafka(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasHandler(node.metadata()));
+    }
+
+    @Override
+    public void monitor(Scheduler scheduler) {
+        NodeGauges gauges = node.metrics().gauges();
+        gauges.bind(NodeGauges.Labeled.PURGATORY, "fetch", () -> (long) fetch.waiting() + scan.waiting());
+        gauges.bind(NodeGauges.Labeled.PURGATORY, "produce", produce::waiting);
+        gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, fetch::heldBytes);
+        gauges.bind(NodeGauges.Level.FETCH_SESSIONS, fetch::sessions);
+        ClientMemory clients = node.clients();
+        gauges.bind(NodeGauges.Level.FETCH_SESSION_BYTES, clients.sessionHeap()::used);
+        for (SharedBudget budget : List.of(clients.sessionSlots(), clients.sessionHeap())) {
+            gauges.bindRejectedSessions(
+                    budget.setting(), () -> fetch.rejections().count(budget));
+        }
+        publishedNs = node.runtime().nowNs();
+        scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);
+        scheduler.every(
+                RecentTraffic.STEP_MS,
+                () -> node.metrics().history().sample(node.runtime().wallMs()));
+    }
+
+    /** Publishes the traffic since the previous call. */
+    private void publishTraffic() {
+        long nowNs = node.runtime().nowNs();
+        node.metrics().traffic().publish(nowNs - publishedNs, id -> node.metadata()
+                .image()
+                .topic(id)
+                .map(TopicImage::name));
+        node.metrics()
+                .quotas()
+                .publish(nowNs - publishedNs, QuotaLevel.of(node.metadata().image(), stored.stored()));
+        publishedNs = nowNs;
+    }
+
+    @Override
+    public void onImage(ClusterImage image, Optional<ImageChanges> changes) {
+        quotas.onImage(image, changes);
+    }
+}

@@ -1,0 +1,30 @@
+package io.braid.broker;
+
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.shard.LogDirectories;
+import io.braid.log.config.LogConfig;
+import io.braid.protocol.network.ReservedPort;
+import io.braid.quorum.QuorumNode;
+import io.netty.channel.EventLoopGroup;
+import java.util.List;
+
+/**
+ * The resources that a node opens before its broker, and closes after it.
+ *
+ * @param ports the reserved ports of {@code listeners}
+ * @param fatal notified when the broker must stop
+ */
+record NodeResources(
+        NodePlatform platform,
+        NodeConfig config,
+        HeapShares heap,
+        NodeSecurity security,
+        NodeMetrics metrics,
+        SessionMetadata metadata,
+        LogDirectories logs,
+        LogConfig logConfig,
+        ArchiveRole archive,
+        List<ReservedPort> ports,
+        EventLoopGroup network,
+        QuorumNode.FatalListener fatal) {}

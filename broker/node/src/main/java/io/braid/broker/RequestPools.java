@@ -1,0 +1,62 @@
+package io.braid.broker;
+
+import io.braid.broker.component.Component;
+import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.NodeMetrics;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+
+/**
+ * The thread pools that request handlers share. The limit on in-flight requests per connection bounds their queues.
+ *
+ * @param readers threads that may block on disk I/O
+ * @param coldReads runs tasks on the readers, and counts them
+ * @param background a small pool for work that would stall an event loop
+ */
+record RequestPools(
+        ThreadPoolExecutor readers,
+        Executor coldReads,
+        ExecutorService checkers,
+        ExecutorService background,
+        ExecutorService offsetWriters,
+        ExecutorService telemetryDecoder)
+        implements Component {
+    static RequestPools of(NodeRuntime runtime, int readerThreads, NodeMetrics metrics) {
+        ThreadPoolExecutor readers = pool(runtime, "braid-reader", readerThreads);
+        metrics.gauges().bind(NodeGauges.Level.READER_QUEUE, readers.getQueue()::size);
+        return new RequestPools(
+                readers,
+                read -> {
+                    metrics.log().onColdRead();
+                    readers.execute(read);
+                },
+                pool(runtime, "braid-check", Math.max(2, Runtime.getRuntime().availableProcessors())),
+                pool(runtime, "braid-admin", 2),
+                pool(runtime, "braid-offsets", 2),
+                pool(runtime, "braid-telemetry", 1));
+    }
+
+    private static ThreadPoolExecutor pool(NodeRuntime runtime, String name, int threads) {
+        return runtime.pool(name + "-%d", threads, 30, new LinkedBlockingQueue<>());
+    }
+
+    /** Resizes the pool for reads that may block on disk. */
+    void resizeReaders(int threads) {
+        if (threads > readers.getMaximumPoolSize()) {
+            readers.setMaximumPoolSize(threads);
+            readers.setCorePoolSize(threads);
+        } else {
+            readers.setCorePoolSize(threads);
+            readers.setMaximumPoolSize(threads);
+        }
+    }
+
+    @Override
+    public void close() {
+        List.of(readers, checkers, background, offsetWriters, telemetryDecoder).forEach(ExecutorService::shutdown);
+    }
+}
