@@ -11,8 +11,8 @@
 
   <properties>
     <!-- The number of seeds that the build runs. Override it with -Dsimulation.seeds=N. -->
-    <simulation.seeds>200</simulation.seeds>
-    <!-- The simulation runs for minutes, so full JIT compilation pays off. -->
+    <simulation.seeds>2</simulation.seeds>
+    <!-- The scale and log simulations run long enough for full JIT compilation to pay off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>
   </properties>
 

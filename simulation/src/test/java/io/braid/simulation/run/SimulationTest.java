@@ -1,0 +1,41 @@
+package io.braid.simulation.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.simulation.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class SimulationTest {
+    private static final long FIRST = Long.getLong("simulation.first", 0);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", 2);
+
+    /** A fresh JVM replays the last seed while another runs all of them, so earlier runs must leave nothing behind. */
+    @Test
+    void invariantsHoldAndASeedGivesTheSameTraceInAnotherJvm() {
+        long last = FIRST + SEEDS - 1;
+        CompletableFuture<List<String>> fresh = CompletableFuture.supplyAsync(() -> {
+            try (Simulator simulator = new Simulator()) {
+                List<String> trace = passingTrace(simulator, last, "all");
+                for (long seed = FIRST; seed <= last; seed++) { passingTrace(simulator, seed, "some"); }
+                return trace;
+            }
+        });
+        try (Simulator simulator = new Simulator()) {
+            for (long seed = FIRST; seed < last; seed++) { passingTrace(simulator, seed, "all"); }
+            assertThat(passingTrace(simulator, last, "all")).containsExactlyElementsOf(fresh.join());
+        }
+    }
+
+    private static List<String> passingTrace(Simulator simulator, long seed, String features) {
+        List<String> trace = new ArrayList<>();
+        Outcome outcome = simulator.run(Plan.of(seed, features, "none"), trace::add);
+        assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        assertThat(outcome.tally()).containsKey("records acknowledged");
+        assertThat(outcome.actions()).isNotEmpty();
+        trace.add(outcome.describe());
+        return trace;
+    }
+}
