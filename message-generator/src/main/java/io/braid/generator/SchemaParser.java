@@ -116,7 +116,7 @@ final class SchemaParser {
     }
 
     private void member(Declaration type) {
-        if (!type.external && matches("public .*")) {
+        if (!type.external && matches("(@Override )?public .*")) {
             type.javaMembers.add(javaMember());
         } else if (!type.external && matches(CREATOR)) {
             type.creators.add(new Creator(

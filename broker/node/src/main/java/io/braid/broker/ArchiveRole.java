@@ -14,6 +14,7 @@ import io.braid.image.ClusterImage;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.store.MeteredStore;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,15 +37,15 @@ final class ArchiveRole implements AutoCloseable {
     private volatile String clusterId = "";
 
     ArchiveRole(NodeConfig config, NodePlatform platform, MetadataSource metadata) {
-        this.claims = platform.runtime().scheduler("braid-store-claims");
+        NodeRuntime runtime = platform.runtime();
+        this.claims = runtime.scheduler("braid-store-claims");
         RemoteStorageSettings settings = config.remoteStorage();
         this.store = settings.url()
                 .filter(url -> config.node().isBroker())
-                .map(url ->
-                        new MeteredStore(platform.runtime(), platform.stores().apply(settings)));
-        LongSupplier monotonicMs = platform.runtime()::monotonicMs;
+                .map(url -> new MeteredStore(runtime, platform.stores().apply(settings)));
+        LongSupplier monotonicMs = runtime::monotonicMs;
         this.fenced = store.map(metered -> new FencedStore(
-                platform.runtime(),
+                runtime,
                 metered,
                 settings.url().orElseThrow().toString(),
                 config.node().nodeId(),
@@ -52,7 +53,7 @@ final class ArchiveRole implements AutoCloseable {
                 settings.deleteGraceMs(),
                 monotonicMs));
         this.storage = new RemoteStorage(
-                platform.runtime(),
+                runtime,
                 fenced.orElse(null),
                 logSettings(settings, config.values()),
                 () -> scratch,

@@ -63,7 +63,7 @@ record BrokerComponents(
         PeerConnections peers = new PeerConnections(metadata, network, tls.options());
         BrokerContext node = context(resources, peers, list);
 
-        // Storage. Closing the peers first ends the cleaner's waits for other brokers.
+        // Storage. The peers close before the cleaner, which may be waiting for another broker.
         ShardRole shards = list.add(new ShardRole(node, resources.logConfig().formats(), resources.fatal()));
         list.add(new ShardTotals(node.shards(), node.metrics().gauges()));
         list.add(new StateCacheShare(node));

@@ -54,11 +54,7 @@ final class MoveRole implements MoveEnvironment, Component {
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = serve((MoveRequest) context.body()).thenAccept(context::reply);
-                },
-                ReplicationApis.MOVE);
+        handlers.respond(ReplicationApis.MOVE, MoveRequest.class, this::serve);
     }
 
     @Override

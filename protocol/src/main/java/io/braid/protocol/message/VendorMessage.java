@@ -30,6 +30,11 @@ public abstract class VendorMessage implements ApiMessage {
     /** Reads the fields of {@link #encodeExtension}. Called after {@link #decode}, and only if the tag is present. */
     protected void decodeExtension(ByteReader in) {}
 
+    /** Describes a request for the audit log, without its secrets. */
+    public String summary() {
+        return getClass().getSimpleName();
+    }
+
     @Override
     public final short apiKey() {
         return apiKey;

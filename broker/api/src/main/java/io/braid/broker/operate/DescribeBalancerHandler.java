@@ -32,7 +32,7 @@ public record DescribeBalancerHandler(
             List.of());
 
     public void addTo(HandlerTable.Builder table) {
-        table.vendor(OperatorApis.CATALOG.api(OperatorApis.DESCRIBE_BALANCER).orElseThrow(), this);
+        table.vendor(OperatorApis.api(OperatorApis.DESCRIBE_BALANCER), this);
     }
 
     @Override

@@ -59,6 +59,6 @@ public record OperatorHandlers(
     }
 
     private static void add(HandlerTable.Builder table, short key, ApiHandler handler) {
-        table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), handler);
+        table.vendor(OperatorApis.api(key), handler);
     }
 }

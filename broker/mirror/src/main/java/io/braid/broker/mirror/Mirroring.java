@@ -9,7 +9,6 @@ import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.link.MirrorActivity;
@@ -40,9 +39,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -139,15 +136,15 @@ public final class Mirroring implements Component {
 
     @Override
     public void addTo(HandlerTable.Builder table) {
-        Map<Short, ApiHandler> handlers = new TreeMap<>(Map.of(
-                OperatorApis.DESCRIBE_MIRRORS,
-                new DescribeMirrorsHandler(node.metadata(), node.authorizer(), activities, node.background()),
-                OperatorApis.ALTER_MIRROR,
-                new AlterMirrorHandler(node.metadata(), node.background(), node.logins()),
-                OperatorApis.MIRROR_TOPICS,
-                new MirrorTopicsHandler(node.metadata(), node.authorizer(), node.background())));
-        handlers.forEach(
-                (key, handler) -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), handler));
+        table.vendor(
+                OperatorApis.api(OperatorApis.DESCRIBE_MIRRORS),
+                new DescribeMirrorsHandler(node.metadata(), node.authorizer(), activities, node.background()));
+        table.vendor(
+                OperatorApis.api(OperatorApis.ALTER_MIRROR),
+                new AlterMirrorHandler(node.metadata(), node.background(), node.logins()));
+        table.vendor(
+                OperatorApis.api(OperatorApis.MIRROR_TOPICS),
+                new MirrorTopicsHandler(node.metadata(), node.authorizer(), node.background()));
     }
 
     @Override

@@ -273,6 +273,20 @@ class NodeTest {
     }
 
     @Test
+    void brokerThatFailsWhileCreatingItsComponentsStopsItsShardThreads() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        String missing = data.resolve("missing.properties").toString();
+
+        assertThat(catchThrowable(() -> TestNode.start(data, "mirror.login.files", missing)))
+                .hasMessageContaining("mirror.login.files");
+
+        awaitLong("the shard threads end").until(() -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("braid-shard-"))
+                .allMatch(before::contains));
+        TestNode.start(data).close();
+    }
+
+    @Test
     void onlyTheOwnerCanReadTheMetadataLog() throws Exception {
         Path metadata = Files.createDirectory(data.resolve("metadata"));
         Files.setPosixFilePermissions(metadata, PosixFilePermissions.fromString("rwxr-xr-x"));

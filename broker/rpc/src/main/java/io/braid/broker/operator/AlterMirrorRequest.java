@@ -134,6 +134,7 @@ public final class AlterMirrorRequest extends VendorMessage {
     }
 
     /** Describes the request for the audit log, without the client settings. */
+    @Override
     public String summary() {
         return action.name().toLowerCase(Locale.ROOT) + " link=" + link
                 + properties.bootstrapServers().map(from -> " from=" + from).orElse("")

@@ -55,4 +55,11 @@ public final class BackupRequest extends VendorMessage {
             untilMs = in.readLong();
         }
     }
+
+    @Override
+    public String summary() {
+        return hold().isEmpty()
+                ? "restore point"
+                : String.format("%s %.64s", untilMs() == RELEASE ? "release" : "hold", hold());
+    }
 }

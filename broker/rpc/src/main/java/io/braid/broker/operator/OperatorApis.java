@@ -1,5 +1,6 @@
 package io.braid.broker.operator;
 
+import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.DescribeBalancerResponse;
@@ -45,6 +46,10 @@ public final class OperatorApis {
             .kafka(ApiKeys.DESCRIBE_QUORUM));
 
     private OperatorApis() {}
+
+    public static Api api(short key) {
+        return CATALOG.api(key).orElseThrow();
+    }
 
     private static ApiCatalog catalog(ApiCatalog.Builder login) {
         return login.vendor(DESCRIBE_SHARDS, "DescribeShards", DescribeShardsRequest::new, DescribeShardsResponse::new)

@@ -3,6 +3,7 @@ package io.braid.broker.operator;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
+import java.util.Locale;
 
 /** The request of DescribeStorage or UploadShards. */
 public final class StorageRequest extends VendorMessage {
@@ -36,5 +37,10 @@ public final class StorageRequest extends VendorMessage {
     protected void decodeExtension(ByteReader in) {
         StorageAction requested = StorageAction.read(in);
         action = requested.api() == apiKey() ? requested : StorageAction.NONE;
+    }
+
+    @Override
+    public String summary() {
+        return action().name().toLowerCase(Locale.ROOT);
     }
 }

@@ -3,7 +3,10 @@ package io.braid.broker.peer;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Dispatches each request from another broker to the component that registered its API key. Thread-safe. */
 public final class PeerHandlers implements RequestHandler {
@@ -16,6 +19,16 @@ public final class PeerHandlers implements RequestHandler {
                 throw new IllegalStateException("inter-broker API " + apiKey + " already has a handler");
             }
         }
+    }
+
+    /** Registers a function whose result is the response. If the result fails, the sender's request times out. */
+    public <Q extends ApiMessage> void respond(
+            short apiKey, Class<Q> type, Function<Q, CompletableFuture<? extends ApiMessage>> handler) {
+        register(
+                context -> {
+                    var unused = handler.apply(type.cast(context.body())).thenAccept(context::reply);
+                },
+                apiKey);
     }
 
     @Override

@@ -68,6 +68,6 @@ public final class ChangeAudit implements RequestHandler {
         }
         return ApiKeys.hasId(api)
                 ? ApiKeys.forId(api).name
-                : OperatorApis.CATALOG.api(api).orElseThrow().name();
+                : OperatorApis.api(api).name();
     }
 }

@@ -1,21 +1,14 @@
 package io.braid.broker.audit;
 
-import io.braid.broker.operator.AlterMirrorRequest;
-import io.braid.broker.operator.BackupRequest;
-import io.braid.broker.operator.EndRestoreRequest;
 import io.braid.broker.operator.OperatorResponse;
-import io.braid.broker.operator.RedriveQueuesRequest;
-import io.braid.broker.operator.StartRestoreRequest;
-import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.CommandCodec;
 import io.braid.protocol.message.MalformedException;
-import io.braid.protocol.page.DeletePrefixRequest;
+import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.DeletePrefixResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -103,9 +96,6 @@ final class ChangeSummary {
         if (request instanceof DeleteRecordsRequestData delete) {
             return list(delete.topics(), topic -> topic.name());
         }
-        if (request instanceof StorageRequest storage) {
-            return storage.action().name().toLowerCase(Locale.ROOT);
-        }
         if (request instanceof DeleteGroupsRequestData delete) {
             return list(delete.groupsNames(), name -> name);
         }
@@ -142,17 +132,6 @@ final class ChangeSummary {
                             acl.resourceNameFilter(),
                             acl.hostFilter()));
         }
-        if (request instanceof StartRestoreRequest start) {
-            return (start.validateOnly() ? "validate " : "") + start.spec().describe() + ": point="
-                    + (start.point().isEmpty() ? "default" : start.point()) + " groups="
-                    + start.spec().groups() + " conflicts=" + start.spec().onConflict();
-        }
-        if (request instanceof EndRestoreRequest end) {
-            return end.restore() + (end.cancel() ? ": cancel" : ": resume retention");
-        }
-        if (request instanceof RedriveQueuesRequest redrive) {
-            return redrive.group() + ": " + (redrive.topic().isEmpty() ? "all topics" : redrive.topic());
-        }
         if (request instanceof WriteTxnMarkersRequestData end) {
             return list(
                     end.markers(),
@@ -163,14 +142,7 @@ final class ChangeSummary {
                                     topic -> topic.name() + " [" + list(topic.partitionIndexes(), String::valueOf)
                                             + "]"));
         }
-        if (request instanceof StorageRequest) {
-            return "all shards";
-        }
-        if (request instanceof BackupRequest backup && !backup.hold().isEmpty()) {
-            return String.format(
-                    "%s %.64s", backup.untilMs() == BackupRequest.RELEASE ? "release" : "hold", backup.hold());
-        }
-        return request instanceof BackupRequest ? "restore point" : ofSettings(request);
+        return ofSettings(request);
     }
 
     private static String ofSettings(ApiMessage request) {
@@ -227,12 +199,6 @@ final class ChangeSummary {
         if (request instanceof UnregisterBrokerRequestData unregister) {
             return "broker " + unregister.brokerId();
         }
-        if (request instanceof DeletePrefixRequest delete) {
-            return delete.prefix() + "*";
-        }
-        if (request instanceof AlterMirrorRequest alter) {
-            return alter.summary();
-        }
         if (request instanceof SubmitCommandRequest submit) {
             try {
                 return CommandCodec.decode(submit.proposal()).command().toString();
@@ -240,7 +206,9 @@ final class ChangeSummary {
                 return "no command";
             }
         }
-        return request.getClass().getSimpleName();
+        return request instanceof VendorMessage vendor
+                ? vendor.summary()
+                : request.getClass().getSimpleName();
     }
 
     private static <T> String list(Collection<T> all, Function<T, String> name) {

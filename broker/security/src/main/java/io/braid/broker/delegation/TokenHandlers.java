@@ -39,14 +39,7 @@ public final class TokenHandlers {
     /** @param background a small pool for requests that scan all tokens */
     public TokenHandlers(ConfigValues config, MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.service = TokenKey.of(config.get(DelegationTokenKeys.SECRET))
-                .map(key -> new TokenService(
-                        key,
-                        config,
-                        metadata,
-                        authorizer,
-                        background,
-                        metadata.runtime()::wallMs,
-                        metadata.runtime()::randomUuid));
+                .map(key -> new TokenService(key, config, metadata, authorizer, background));
         this.background = background;
     }
 

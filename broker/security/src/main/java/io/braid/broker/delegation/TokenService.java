@@ -18,11 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,25 +48,15 @@ public final class TokenService {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final Executor background;
-    private final LongSupplier clock;
-    private final Supplier<Uuid> ids;
     private final HmacIndex index;
 
     TokenService(
-            TokenKey key,
-            ConfigValues config,
-            MetadataSource metadata,
-            Authorizer authorizer,
-            Executor background,
-            LongSupplier clock,
-            Supplier<Uuid> ids) {
+            TokenKey key, ConfigValues config, MetadataSource metadata, Authorizer authorizer, Executor background) {
         this.key = key;
         this.config = config;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.background = background;
-        this.clock = clock;
-        this.ids = ids;
         this.index = new HmacIndex(key, () -> metadata.image().delegationTokens());
     }
 
@@ -85,10 +72,10 @@ public final class TokenService {
             throw Errors.DELEGATION_TOKEN_AUTHORIZATION_FAILED.exception();
         }
         checkPrincipals(caller, owner, renewers);
-        long nowMs = clock.getAsLong();
+        long nowMs = metadata.runtime().wallMs();
         long maxMs = after(nowMs, capped(lifetimeMs, DelegationTokenKeys.MAX_LIFETIME_MS));
         DelegationToken token = new DelegationToken(
-                ids.get().toString(),
+                metadata.runtime().randomUuid().toString(),
                 owner.name(),
                 caller.principal().name(),
                 renewers.stream().map(Principal::name).toList(),
@@ -111,7 +98,7 @@ public final class TokenService {
                 .thenCompose(token -> periodMs >= 0
                         ? setExpiry(caller, token, periodMs)
                         : submit(caller, new Command.DeleteDelegationTokens(List.of(token.id()), Long.MAX_VALUE))
-                                .thenApply(result -> clock.getAsLong()));
+                                .thenApply(result -> metadata.runtime().wallMs()));
     }
 
     /** Returns the tokens that the caller may see and in which a user that passes the filter has a role. */
@@ -173,7 +160,7 @@ public final class TokenService {
     }
 
     private CompletableFuture<Long> setExpiry(Caller caller, DelegationToken token, long periodMs) {
-        long nowMs = clock.getAsLong();
+        long nowMs = metadata.runtime().wallMs();
         return submit(caller, new Command.SetDelegationTokenExpiry(token.id(), nowMs, after(nowMs, periodMs)))
                 .thenApply(CommandResult::value);
     }

@@ -39,11 +39,7 @@ public final class SurvivorReads implements Component {
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = serve((SurvivorsRequest) context.body()).thenAccept(context::reply);
-                },
-                ReplicationApis.SURVIVORS);
+        handlers.respond(ReplicationApis.SURVIVORS, SurvivorsRequest.class, this::serve);
     }
 
     CompletableFuture<SurvivorsResponse> serve(SurvivorsRequest request) {

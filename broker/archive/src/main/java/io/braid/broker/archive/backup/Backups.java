@@ -28,7 +28,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
-import io.braid.protocol.Api;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.time.Duration;
@@ -106,11 +105,13 @@ public final class Backups implements Component {
     @Override
     public void addTo(HandlerTable.Builder table) {
         table.vendor(
-                api(OperatorApis.CREATE_BACKUP),
+                OperatorApis.api(OperatorApis.CREATE_BACKUP),
                 new BackupHandler(node, writer, request -> List.of(create().summary())));
-        table.vendor(api(OperatorApis.LIST_BACKUPS), new BackupHandler(node, lister, request -> points().list()));
-        table.vendor(api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, verifier, this::verify));
-        table.vendor(api(OperatorApis.HOLD_BACKUP), new BackupHandler(node, lister, this::hold));
+        table.vendor(
+                OperatorApis.api(OperatorApis.LIST_BACKUPS),
+                new BackupHandler(node, lister, request -> points().list()));
+        table.vendor(OperatorApis.api(OperatorApis.VERIFY_BACKUP), new BackupHandler(node, verifier, this::verify));
+        table.vendor(OperatorApis.api(OperatorApis.HOLD_BACKUP), new BackupHandler(node, lister, this::hold));
     }
 
     private List<BackupResponse.Point> verify(BackupRequest request) throws IOException, InterruptedException {
@@ -162,13 +163,7 @@ public final class Backups implements Component {
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = participant
-                            .handle((BackupStepRequest) context.body())
-                            .thenAccept(context::reply);
-                },
-                ReplicationApis.BACKUP_STEP);
+        handlers.respond(ReplicationApis.BACKUP_STEP, BackupStepRequest.class, participant::handle);
     }
 
     /** Starts the periodic work. Call once the broker is serving. */
@@ -368,10 +363,6 @@ public final class Backups implements Component {
         }
         String message = failure instanceof IOException ? failure.getMessage() : null;
         return message == null || message.isEmpty() ? failure.toString() : message;
-    }
-
-    private static Api api(short key) {
-        return OperatorApis.CATALOG.api(key).orElseThrow();
     }
 
     private ExecutorService thread(String name) {

@@ -16,7 +16,6 @@ import io.braid.broker.peer.RestoreWriteRequest;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
-import io.braid.protocol.Api;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -46,15 +45,15 @@ public final class OnlineRestores implements Component {
     public void addTo(HandlerTable.Builder table) {
         RestoreRequests requests = new RestoreRequests(node, driver);
         table.vendor(
-                api(OperatorApis.START_RESTORE),
+                OperatorApis.api(OperatorApis.START_RESTORE),
                 new RestoreHandler<StartRestoreRequest>(
                         authorizer, requestThread, (access, request) -> List.of(requests.start(access, request))));
         table.vendor(
-                api(OperatorApis.END_RESTORE),
+                OperatorApis.api(OperatorApis.END_RESTORE),
                 new RestoreHandler<EndRestoreRequest>(
                         authorizer, requestThread, (access, request) -> List.of(requests.end(access, request))));
         table.vendor(
-                api(OperatorApis.LIST_RESTORES),
+                OperatorApis.api(OperatorApis.LIST_RESTORES),
                 new RestoreHandler<ListRestoresRequest>(
                         authorizer,
                         RespondingHandler.INLINE,
@@ -63,12 +62,7 @@ public final class OnlineRestores implements Component {
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused =
-                            writes.apply((RestoreWriteRequest) context.body()).thenAccept(context::reply);
-                },
-                ReplicationApis.RESTORE_WRITE);
+        handlers.respond(ReplicationApis.RESTORE_WRITE, RestoreWriteRequest.class, writes::apply);
     }
 
     @Override
@@ -77,10 +71,6 @@ public final class OnlineRestores implements Component {
             driver.cleanUp();
             scheduler.every(POLL_MS, driver::poll);
         }
-    }
-
-    private static Api api(short key) {
-        return OperatorApis.CATALOG.api(key).orElseThrow();
     }
 
     @Override

@@ -40,17 +40,13 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
 
     @Override
     public void addTo(HandlerTable.Builder table) {
-        APIS.forEach(key -> table.vendor(OperatorApis.CATALOG.api(key).orElseThrow(), this));
+        APIS.forEach(key -> table.vendor(OperatorApis.api(key), this));
     }
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = local.report(((StorageReportRequest) context.body()).action())
-                            .thenAccept(context::reply);
-                },
-                ReplicationApis.STORAGE_REPORT);
+        handlers.respond(
+                ReplicationApis.STORAGE_REPORT, StorageReportRequest.class, request -> local.report(request.action()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.braid.broker.handler.PageCollector;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.protocol.json.Fields;
+import io.braid.protocol.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,17 +58,18 @@ public record ListPage<T>(List<T> entries, String next) {
      * the requests have taken {@link HttpLimits#MAX_LOOKUP_SECONDS}.
      */
     public <R> CompletableFuture<ListPage<R>> lookUp(
-            Function<T, String> cursor, Function<T, CompletableFuture<Optional<R>>> lookup) {
-        return lookUp(cursor, lookup, 0, new ArrayList<>(), System.nanoTime());
+            NodeClock clock, Function<T, String> cursor, Function<T, CompletableFuture<Optional<R>>> lookup) {
+        return lookUp(clock, cursor, lookup, 0, new ArrayList<>(), clock.nowNs());
     }
 
     private <R> CompletableFuture<ListPage<R>> lookUp(
+            NodeClock clock,
             Function<T, String> cursor,
             Function<T, CompletableFuture<Optional<R>>> lookup,
             int from,
             List<R> found,
             long startNs) {
-        if (from == entries.size() || (from > 0 && System.nanoTime() - startNs > LOOKUP_NS)) {
+        if (from == entries.size() || (from > 0 && clock.nowNs() - startNs > LOOKUP_NS)) {
             return CompletableFuture.completedFuture(
                     new ListPage<>(found, from == entries.size() ? next : cursor.apply(entries.get(from - 1))));
         }
@@ -75,7 +77,7 @@ public record ListPage<T>(List<T> entries, String next) {
         return Futures.all(entries.subList(from, to).stream().map(lookup).toList())
                 .thenCompose(results -> {
                     results.forEach(result -> result.ifPresent(found::add));
-                    return lookUp(cursor, lookup, to, found, startNs);
+                    return lookUp(clock, cursor, lookup, to, found, startNs);
                 });
     }
 

@@ -61,7 +61,12 @@ public final class ClusterRoutes {
                         image,
                         disks.join(),
                         quorum.join(),
-                        Health.issues(image, reports.join(), disks.join(), quorum.join())));
+                        Health.issues(
+                                image,
+                                reports.join(),
+                                disks.join(),
+                                quorum.join(),
+                                cluster.metadata().runtime().wallMs())));
     }
 
     private Response overview(
@@ -75,7 +80,7 @@ public final class ClusterRoutes {
                 .with("nodeId", cluster.nodeId())
                 .withNonEmpty("version", version)
                 .with("metadataVersion", image.metadataVersion())
-                .with("time", System.currentTimeMillis())
+                .with("time", cluster.metadata().runtime().wallMs())
                 .with("topics", image.topicCount())
                 .with("partitions", image.partitionCount())
                 .withAll(internalCounts(image))

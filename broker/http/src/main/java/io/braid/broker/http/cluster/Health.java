@@ -40,12 +40,13 @@ final class Health {
     }
 
     private static CompletableFuture<DescribeHealthResponse> report(Client client, int broker) {
-        return client.requestFromBroker(broker, new DescribeHealthRequest(), 0, DescribeHealthResponse.class)
-                .exceptionally(failure -> new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, "the request failed"))
+        return client.runtime()
                 .completeOnTimeout(
+                        client.requestFromBroker(broker, new DescribeHealthRequest(), 0, DescribeHealthResponse.class)
+                                .exceptionally(failure ->
+                                        new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, "the request failed")),
                         new DescribeHealthResponse(Errors.REQUEST_TIMED_OUT, "the request timed out"),
-                        TIMEOUT_S,
-                        TimeUnit.SECONDS);
+                        TimeUnit.SECONDS.toMillis(TIMEOUT_S));
     }
 
     /**
@@ -56,7 +57,8 @@ final class Health {
             ClusterImage image,
             Map<Integer, DescribeHealthResponse> reports,
             Map<Integer, Disk> disks,
-            DescribeQuorumResponseData quorum) {
+            DescribeQuorumResponseData quorum,
+            long nowMs) {
         Map<Integer, DescribeHealthResponse> all = new HashMap<>(reports);
         long newest = reports.values().stream()
                 .mapToLong(DescribeHealthResponse::imageVersion)
@@ -67,7 +69,7 @@ final class Health {
             return HealthIssues.of(image, -1, List.of(), all);
         }
         PartitionData state = Quorum.partition(quorum);
-        long silentBeforeMs = System.currentTimeMillis() - HealthIssues.MAX_CONTROLLER_SILENCE_MS;
+        long silentBeforeMs = nowMs - HealthIssues.MAX_CONTROLLER_SILENCE_MS;
         List<Integer> silent = state.currentVoters().stream()
                 .filter(voter -> voter.lastFetchTimestamp() < silentBeforeMs)
                 .map(ReplicaState::replicaId)

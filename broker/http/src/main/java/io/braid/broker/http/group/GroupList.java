@@ -37,7 +37,8 @@ final class GroupList {
                 new GroupsPageRequest(call.query().text("prefix", ""), paging.after(), List.of(), List.of());
         return groups(client, request).thenCompose(all -> all.filter(group -> search.occursIn(group.id()))
                 .limit(paging.limit(), Group::id)
-                .lookUp(Group::id, group -> (withLag && GroupType.parse(group.type()) != GroupType.SHARE
+                .lookUp(client.runtime(), Group::id, group -> (withLag
+                                        && GroupType.parse(group.type()) != GroupType.SHARE
                                 ? GroupView.lagSum(client, group.id(), recent)
                                         .total()
                                         .handle((lag, failure) -> Optional.ofNullable(lag))
@@ -55,7 +56,7 @@ final class GroupList {
         Client client = call.client();
         return groups(client, GroupsPageRequest.consuming(topic, paging.after()))
                 .thenCompose(all -> all.limit(paging.limit(), Group::id)
-                        .lookUp(Group::id, group -> GroupView.lagSum(client, group.id(), recent)
+                        .lookUp(client.runtime(), Group::id, group -> GroupView.lagSum(client, group.id(), recent)
                                 .inTopic(topic)
                                 .thenCompose(lag -> lag.isPresent()
                                         ? row(client, group, lag)

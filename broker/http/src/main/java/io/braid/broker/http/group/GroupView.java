@@ -92,8 +92,12 @@ final class GroupView {
 
     /** Limits the time of a sum. A caller that accepts recent measurements polls, and gets less time. */
     static LagSum lagSum(Client client, String group, boolean recent) {
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(recent ? HttpLimits.MAX_LOOKUP_SECONDS : LAG_SECONDS);
-        return new LagSum(new GroupOperations(client, group), recent, () -> System.nanoTime() - endNs >= 0);
+        long endNs = client.runtime().nowNs()
+                + TimeUnit.SECONDS.toNanos(recent ? HttpLimits.MAX_LOOKUP_SECONDS : LAG_SECONDS);
+        return new LagSum(
+                new GroupOperations(client, group),
+                recent,
+                () -> client.runtime().nowNs() - endNs >= 0);
     }
 
     static Fields lagFields(GroupLag lag) {
@@ -144,7 +148,7 @@ final class GroupView {
             GroupLag lag,
             Map<TopicPartition, Long> since,
             Optional<String> next) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = client.runtime().wallMs();
         // An older coordinator reports no partition counts, and only this page is known.
         Map<String, Integer> held = new HashMap<>();
         rows.forEach(row -> row.member().ifPresent(member -> held.merge(member.id(), 1, Integer::sum)));

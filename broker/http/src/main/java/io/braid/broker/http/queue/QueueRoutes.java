@@ -57,7 +57,7 @@ public final class QueueRoutes {
         ListQueuesRequest request =
                 new ListQueuesRequest(call.query().text("prefix", ""), paging.after(), paging.limit());
         return call.client().call(request, ListQueuesResponse.class).thenApply(page -> {
-            QueueFields fields = new QueueFields(System.currentTimeMillis());
+            QueueFields fields = new QueueFields(call.client().runtime().wallMs());
             return json(Fields.of("queues", page.groups().stream().map(fields::group))
                     .withNonEmpty("next", page.next())
                     .withNonEmpty("incomplete", page.incomplete()));
@@ -70,22 +70,26 @@ public final class QueueRoutes {
                 call.query().text("topic", ""),
                 Paging.of(call.query()).limit());
         // The figures matter most during an outage, so they do not wait for an unavailable coordinator.
-        CompletableFuture<Optional<Summary>> summary = groups.find(call)
-                .exceptionally(failure -> Optional.empty())
-                .completeOnTimeout(Optional.empty(), HttpLimits.MAX_LOOKUP_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture<Optional<Summary>> summary = call.client()
+                .runtime()
+                .completeOnTimeout(
+                        groups.find(call).exceptionally(failure -> Optional.empty()),
+                        Optional.empty(),
+                        TimeUnit.SECONDS.toMillis(HttpLimits.MAX_LOOKUP_SECONDS));
         return call.client()
                 .call(request, DescribeQueuesResponse.class)
                 .thenCombineAsync(
                         summary,
-                        (response, group) -> toResponse(request, response.report(), group),
+                        (response, group) -> toResponse(call, request, response.report(), group),
                         call.client().executor());
     }
 
-    private static Response toResponse(DescribeQueuesRequest request, QueueReport report, Optional<Summary> group) {
+    private static Response toResponse(
+            Call call, DescribeQueuesRequest request, QueueReport report, Optional<Summary> group) {
         if (report.isEmpty() && group.isEmpty()) {
             throw HttpError.of(Errors.GROUP_ID_NOT_FOUND, QueueReport.notFound(request.group(), request.topic()));
         }
-        Map<String, Object> body = new QueueFields(System.currentTimeMillis()).report(request.group(), report);
+        Map<String, Object> body = new QueueFields(call.client().runtime().wallMs()).report(request.group(), report);
         group.ifPresent(found -> {
             body.put("state", found.state());
             body.put("members", found.members());

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
@@ -27,7 +26,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class LargeSums {
     private static final long FRESH_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final long PAUSE_MS = 50;
     private static final int MAX_KEPT = HttpLimits.MAX_PAGE_ELEMENTS;
 
     /**
@@ -88,7 +87,7 @@ final class LargeSums {
             if (last != null) {
                 sums.put(subject.prefix(), last.sum());
             }
-            if (last == null || System.nanoTime() - last.atNs() > FRESH_NS) {
+            if (last == null || client.runtime().nowNs() - last.atNs() > FRESH_NS) {
                 due.add(subject);
             }
         }
@@ -107,7 +106,9 @@ final class LargeSums {
                     boolean more = sum != null && due.hasNext();
                     store(subject, Optional.ofNullable(sum), more);
                     if (more) {
-                        AFTER_PAUSE.execute(() -> compute(client, due));
+                        client.runtime()
+                                .delayed(PAUSE_MS, TimeUnit.MILLISECONDS, client.executor())
+                                .execute(() -> compute(client, due));
                     } else {
                         client.close();
                     }
@@ -116,7 +117,8 @@ final class LargeSums {
 
     private synchronized void store(Key subject, Optional<TopicSum> sum, boolean more) {
         busy = more;
-        sum.ifPresent(found -> known.put(subject, new CachedSum(found, System.nanoTime())));
+        sum.ifPresent(found -> known.put(
+                subject, new CachedSum(found, cluster.metadata().runtime().nowNs())));
     }
 
     private CompletableFuture<TopicSum> add(Client client, Key subject, PartitionCursor from, TopicSum before) {
@@ -131,7 +133,9 @@ final class LargeSums {
                             range.sums().stream().reduce(before, TopicSum::plus));
                     return range.next().isStart()
                             ? sum
-                            : sum.thenComposeAsync(partial -> add(client, subject, range.next(), partial), AFTER_PAUSE);
+                            : sum.thenComposeAsync(
+                                    partial -> add(client, subject, range.next(), partial),
+                                    client.runtime().delayed(PAUSE_MS, TimeUnit.MILLISECONDS, client.executor()));
                 });
     }
 }

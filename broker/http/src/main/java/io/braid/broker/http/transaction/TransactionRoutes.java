@@ -46,7 +46,7 @@ public final class TransactionRoutes {
         return List.of(
                 Route.get("/v1/transactions", TransactionRoutes::list, "open", "contains", "after", "limit"),
                 Route.get("/v1/transactions/{id}", call -> find(call, AclOperation.DESCRIBE)
-                        .thenApply(TransactionRoutes::toResponse)),
+                        .thenApply(described -> toResponse(call, described))),
                 Route.post("/v1/transactions/{id}/abort", this::abort));
     }
 
@@ -65,8 +65,8 @@ public final class TransactionRoutes {
                             response.next());
                     return ids.filter(search::occursIn)
                             .limit(paging.limit(), id -> id)
-                            .lookUp(id -> id, id -> describe(call.client(), id)
-                                    .thenApply(found -> found.map(TransactionRoutes::summary)))
+                            .lookUp(call.client().runtime(), id -> id, id -> describe(call.client(), id)
+                                    .thenApply(found -> found.map(described -> summary(call, described))))
                             .thenApply(page -> page.toResponse(
                                     "transactions", summary -> summary, ids.scanned(search, id -> id, page.next())));
                 });
@@ -128,17 +128,17 @@ public final class TransactionRoutes {
                     }
                     return find(call, AclOperation.DESCRIBE);
                 })
-                .thenApply(TransactionRoutes::toResponse);
+                .thenApply(described -> toResponse(call, described));
     }
 
-    private static Response toResponse(TransactionState state) {
+    private static Response toResponse(Call call, TransactionState state) {
         Stream<Fields> topics = state.topics().stream().map(topic -> Fields.of("name", topic.topic())
                 .with("partitions", topic.partitions().stream().sorted()));
-        return Response.json(summary(state).with("topics", topics));
+        return Response.json(summary(call, state).with("topics", topics));
     }
 
     /** Omits the list of partitions, which a page must not retain. */
-    private static Fields summary(TransactionState state) {
+    private static Fields summary(Call call, TransactionState state) {
         int partitions = state.topics().stream()
                 .mapToInt(topic -> topic.partitions().size())
                 .sum();
@@ -149,6 +149,6 @@ public final class TransactionRoutes {
                 .with("producerEpoch", state.producerEpoch())
                 .with("timeoutMs", state.transactionTimeoutMs())
                 .with("partitions", partitions)
-                .withIf(open, "openMs", Math.max(0, System.currentTimeMillis() - state.transactionStartTimeMs()));
+                .withIf(open, "openMs", Math.max(0, call.client().runtime().wallMs() - state.transactionStartTimeMs()));
     }
 }

@@ -108,11 +108,7 @@ public final class ClusterQueues {
     }
 
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = serve((LedQueuesRequest) context.body()).thenAccept(context::reply);
-                },
-                ReplicationApis.LED_QUEUES);
+        handlers.respond(ReplicationApis.LED_QUEUES, LedQueuesRequest.class, this::serve);
     }
 
     /** Returns a sorted page of the groups that have queues, starting at the id {@code first}. */

@@ -5,7 +5,6 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.OperatorApis;
-import io.braid.protocol.Api;
 import java.util.concurrent.Executor;
 
 /**
@@ -16,16 +15,12 @@ import java.util.concurrent.Executor;
 public record QueueOperations(
         MetadataSource metadata, Authorizer authorizer, ClusterQueues queues, Executor background) {
     public void addTo(HandlerTable.Builder table) {
-        table.vendor(api(OperatorApis.LIST_QUEUES), new ListQueuesHandler(this));
-        table.vendor(api(OperatorApis.DESCRIBE_QUEUES), new DescribeQueuesHandler(this));
-        table.vendor(api(OperatorApis.REDRIVE_QUEUES), new RedriveQueuesHandler(this));
+        table.vendor(OperatorApis.api(OperatorApis.LIST_QUEUES), new ListQueuesHandler(this));
+        table.vendor(OperatorApis.api(OperatorApis.DESCRIBE_QUEUES), new DescribeQueuesHandler(this));
+        table.vendor(OperatorApis.api(OperatorApis.REDRIVE_QUEUES), new RedriveQueuesHandler(this));
     }
 
     QueueAccess access(Caller caller) {
         return new QueueAccess(metadata.image(), authorizer, caller);
-    }
-
-    private static Api api(short key) {
-        return OperatorApis.CATALOG.api(key).orElseThrow();
     }
 }

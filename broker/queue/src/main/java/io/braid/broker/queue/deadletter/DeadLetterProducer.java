@@ -61,12 +61,8 @@ public final class DeadLetterProducer implements DeadLetterTopics {
     }
 
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    var unused = appendLocally((DeadLetterRequest) context.body())
-                            .thenAccept(error -> context.reply(new DeadLetterResponse(error)));
-                },
-                ReplicationApis.DEAD_LETTERS);
+        handlers.respond(ReplicationApis.DEAD_LETTERS, DeadLetterRequest.class, request -> appendLocally(request)
+                .thenApply(DeadLetterResponse::new));
     }
 
     @Override
