@@ -8,6 +8,7 @@ import io.braid.controller.RestoredMetadata;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
@@ -38,6 +39,7 @@ final class BrokerSessions {
     /** The latest heartbeat of a broker. */
     private record LastHeartbeat(long version, long atNs) {}
 
+    private final NodeRuntime runtime;
     private final QuorumNode node;
     private final LeaderHints hints;
     private final Executor thread;
@@ -48,10 +50,11 @@ final class BrokerSessions {
     private boolean leading;
 
     BrokerSessions(QuorumNode node, LivenessConfig config, LeaderHints hints, Executor thread) {
+        this.runtime = node.runtime();
         this.node = node;
         this.hints = hints;
         this.thread = thread;
-        this.liveness = new Liveness(config, node.runtime().nowNs());
+        this.liveness = new Liveness(config, runtime.nowNs());
     }
 
     /**
@@ -82,9 +85,7 @@ final class BrokerSessions {
                             + " was restored with replicas on it; run braid restore on this node"));
         }
         boolean same = registered.isPresent() && registered.get().incarnation().equals(command.incarnation());
-        if (!same
-                && liveness.connectedElsewhere(
-                        command.brokerId(), connection.id(), node.runtime().nowNs())) {
+        if (!same && liveness.connectedElsewhere(command.brokerId(), connection.id(), runtime.nowNs())) {
             return done(registerFailed(
                     Errors.DUPLICATE_BROKER_REGISTRATION,
                     "another process is already connected as broker " + command.brokerId()));
@@ -96,11 +97,7 @@ final class BrokerSessions {
     private RegisterBrokerResponse registered(
             CommandResult result, Command.RegisterBroker command, ConnectionState connection) {
         if (result.ok()) {
-            liveness.onHeartbeat(
-                    command.brokerId(),
-                    result.value(),
-                    connection.id(),
-                    node.runtime().nowNs());
+            liveness.onHeartbeat(command.brokerId(), result.value(), connection.id(), runtime.nowNs());
             LOG.info("broker registered id={} epoch={}", command.brokerId(), result.value());
         }
         return new RegisterBrokerResponse(
@@ -142,7 +139,7 @@ final class BrokerSessions {
     }
 
     private void contacted(BrokerHeartbeatRequest request, ConnectionState connection) {
-        long now = node.runtime().nowNs();
+        long now = runtime.nowNs();
         watch(request.brokerId(), connection);
         contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
         if (request.desiredState() == DesiredState.LEAVE) {
@@ -162,7 +159,7 @@ final class BrokerSessions {
         if (watchedConnections.add(connection.id())) {
             connection.onClose(() -> thread.execute(() -> {
                 watchedConnections.remove(connection.id());
-                liveness.closed(brokerId, connection.id(), node.runtime().nowNs());
+                liveness.closed(brokerId, connection.id(), runtime.nowNs());
             }));
         }
     }
@@ -196,7 +193,7 @@ final class BrokerSessions {
 
     /** Fences the brokers whose sessions have expired, with one command each. */
     void expire() {
-        for (Liveness.Expired removed : liveness.expired(node.runtime().nowNs())) {
+        for (Liveness.Expired removed : liveness.expired(runtime.nowNs())) {
             ClusterImage image = node.image();
             Optional<BrokerImage> broker = image.broker(removed.brokerId());
             boolean serves = broker.isPresent()

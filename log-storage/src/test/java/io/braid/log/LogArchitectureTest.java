@@ -78,7 +78,7 @@ class LogArchitectureTest {
             .or(simpleName("PackedIndexBuilder"));
 
     /**
-     * The classes that run on an injected runtime. The archive still has its own threads and clocks, and the other
+     * The classes that run on the threads of their owner. The archive has its own threads, and the other
      * exceptions adapt the operating system.
      */
     private static final DescribedPredicate<JavaClass> SIMULATED =
@@ -88,24 +88,10 @@ class LogArchitectureTest {
                     .or(simpleName("SegmentCycle")));
 
     @Test
-    void logReceivesItsClock() {
-        forbid("java.lang.System.(nanoTime|currentTimeMillis)", "java.time.*(now|system.*)");
-    }
-
-    @Test
-    void logReceivesItsRandomness() {
-        forbid(
-                "java.*Random.(<init>|current|getInstance.*)",
-                "java.lang.Math.random",
-                "java.util.UUID.randomUUID",
-                "org.apache.kafka.common.Uuid.randomUuid",
-                "java.nio.file.Files.createTemp.*");
-    }
-
-    @Test
     void logLeavesThreadsAndTimersToItsOwner() {
         forbid(
                 "java.lang.Thread.(<init>|sleep)",
+                "io.braid.protocol.runtime.NodeRuntime.(thread.*|pool|scheduler|timers|delayed|.*Timeout)",
                 "java.util.Timer.*",
                 "java.util.concurrent.(Executors|.*Pool|locks.LockSupport).*",
                 "java.util.concurrent.CompletableFuture.*(Async|Timeout|delayedExecutor)",

@@ -113,14 +113,9 @@ public final class DescribeMovesHandler implements RespondingHandler<DescribeMov
         if (!state.hasBegun()) {
             return CompletableFuture.completedFuture(move);
         }
-        return metadata.runtime()
-                .completeOnTimeout(
-                        offsets(topic, relocation.home())
-                                .thenCombine(
-                                        offsets(topic, state.target()),
-                                        (source, target) -> withProgress(move, source, target)),
-                        move,
-                        QUERY_TIMEOUT_MS);
+        CompletableFuture<Move> measured = offsets(topic, relocation.home())
+                .thenCombine(offsets(topic, state.target()), (source, target) -> withProgress(move, source, target));
+        return metadata.runtime().completeOnTimeout(measured, move, QUERY_TIMEOUT_MS);
     }
 
     private CompletableFuture<MoveResponse> offsets(TopicImage topic, Location copy) {
