@@ -2,39 +2,38 @@ package io.braid.chaos;
 
 import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.cluster.BraidMachines;
+import io.braid.chaos.cluster.ExternalCluster;
 import io.braid.chaos.fault.Fault;
 import io.braid.chaos.fault.Schedule;
 import io.braid.chaos.plan.Plan;
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.NodeCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code braid chaos}: starts a cluster, injects faults while clients use it, and checks the clients' history. */
 @Command(
         name = "braid chaos",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Injects faults into a local cluster while clients produce and consume, then checks their history.",
             "Exits with 0 if no record was lost, duplicated or reordered. Otherwise exits with 1 and"
                     + " keeps the history."
         },
         subcommands = {CheckCommand.class})
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand extends PerfCommand {
 
     @Option(
             names = "--seed",
@@ -141,12 +140,9 @@ public final class ChaosCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints the result as one JSON object.")
     private boolean json;
 
-    @Spec
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (faults.equals("list")) {
             for (Fault each : Fault.values()) {
                 out.printf("%-16s %s%n", each.text(), each.description());
@@ -173,30 +169,40 @@ public final class ChaosCommand implements Callable<Integer> {
             return 0;
         }
         if (scenarios.plans != null) {
-            return plans(plan, out);
+            return plans(plan);
         }
         return switch (scenarios.scenario) {
-            case ScenarioOptions.ROLLING -> rolling(plan, out);
-            case ScenarioOptions.GROW, ScenarioOptions.DISASTER, ScenarioOptions.MOVES -> scenario(plan, out);
-            default -> run(plan, out);
+            case ScenarioOptions.ROLLING -> rolling(plan);
+            case ScenarioOptions.GROW ->
+                finish(plan, hasNoErrors(scenario(new GrowRun(plan, scenarios, this::progress))));
+            case ScenarioOptions.DISASTER ->
+                finish(
+                        plan,
+                        scenario(new DisasterRun(plan, scenarios, this::progress))
+                                .valid());
+            case ScenarioOptions.MOVES ->
+                finish(
+                        plan,
+                        scenario(new MoveRun(plan, scenarios, this::progress)).valid());
+            default -> run(plan);
         };
     }
 
-    private int plans(RunPlan settings, PrintWriter out) throws IOException, InterruptedException {
-        PrintWriter progress = progress(out);
-        PlanRuns runs = new PlanRuns(
-                settings,
-                line -> printLine(progress, line),
-                done -> printLine(
-                        out,
-                        json
-                                ? ReportText.json(done.report(), Map.of(), done.about())
-                                : ReportText.of(done.report(), Map.of())));
-        PlanTable table = runs.run(chosenPlans(), Optional.ofNullable(scenarios.besideKafka));
-        printLine(progress, table.toString());
-        boolean good = table.valid(settings.kafkaHome().isPresent() ? "kafka" : "braid");
-        keep(settings, settings.directory(), good, progress);
-        return good ? 0 : 1;
+    /** Runs each plan on a new Braid cluster, a new Apache Kafka cluster, or both. */
+    private int plans(RunPlan settings) throws IOException, InterruptedException {
+        PlanTable table = new PlanTable();
+        List<Optional<Path>> systems = settings.kafkaHome().isPresent() || scenarios.besideKafka == null
+                ? List.of(settings.kafkaHome())
+                : List.of(Optional.empty(), Optional.of(scenarios.besideKafka));
+        for (Plan plan : chosenPlans()) {
+            for (Optional<Path> kafka : systems) {
+                Path directory = settings.directory().resolve(plan.text() + (kafka.isPresent() ? "-kafka" : "-braid"));
+                PlanRun run = new PlanRun(settings.on(nodes, kafka, directory), plan, this::progress);
+                report(run, run.runInto(table));
+            }
+        }
+        progress(table.toString());
+        return finish(settings, settings.directory(), table.valid(settings.broker()));
     }
 
     private Set<Plan> chosenPlans() {
@@ -207,86 +213,81 @@ public final class ChaosCommand implements Callable<Integer> {
         }
     }
 
-    private int rolling(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
-        PrintWriter progress = progress(out);
-        Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
-        Scenarios.Outcome outcome = runs.rolling();
-        print(outcome, out);
-        boolean good = outcome.passed();
-        printLine(
-                progress,
-                good ? "the clients saw no errors" : "FAILED: the clients saw errors or the history is invalid");
+    private int rolling(RunPlan plan) throws IOException, InterruptedException {
+        Optional<NodeCluster> external = Optional.ofNullable(scenarios.bootstrap)
+                .map(scenarios.security::brokers)
+                .map(brokers -> new ExternalCluster(brokers, nodes, scenarios.stopCommand, scenarios.startCommand));
+        Path kafkaData = plan.directory().resolve("kafka");
+        RunPlan first =
+                external.isEmpty() && plan.kafkaHome().isPresent() ? plan.on(nodes, plan.kafkaHome(), kafkaData) : plan;
+        CheckReport report = scenario(new RollingRun(first, external, this::progress));
+        boolean good = hasNoErrors(report);
+        progress(good ? "the clients saw no errors" : "FAILED: the clients saw errors or the history is invalid");
         if (scenarios.besideKafka != null) {
-            Scenarios.Outcome kafka = runs.rollingKafka(scenarios.besideKafka);
-            print(kafka, out);
-            printLine(
-                    progress,
-                    String.format(
-                            "longest partition pause: %d ms (Apache Kafka: %d ms)",
-                            outcome.report().longestPauseOfAllMs(),
-                            kafka.report().longestPauseOfAllMs()));
+            RunPlan second = plan.on(nodes, Optional.of(scenarios.besideKafka), kafkaData);
+            CheckReport kafka = scenario(new RollingRun(second, Optional.empty(), this::progress));
+            progress("longest partition pause: %d ms (Apache Kafka: %d ms)"
+                    .formatted(report.longestPauseOfAllMs(), kafka.longestPauseOfAllMs()));
         }
-        keep(plan, outcome.history(), good, progress);
-        return good ? 0 : 1;
+        return finish(plan, first.history(), good);
     }
 
-    private int scenario(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
-        PrintWriter progress = progress(out);
-        Scenarios runs = new Scenarios(plan, scenarios, line -> printLine(progress, line));
-        Scenarios.Outcome outcome =
-                switch (scenarios.scenario) {
-                    case ScenarioOptions.GROW -> runs.grow();
-                    case ScenarioOptions.MOVES -> runs.moves();
-                    default -> runs.disaster();
-                };
-        print(outcome, out);
-        keep(plan, outcome.history(), outcome.passed(), progress);
-        return outcome.passed() ? 0 : 1;
+    private static boolean hasNoErrors(CheckReport report) {
+        return report.valid() && report.errors().isEmpty();
     }
 
-    private PrintWriter progress(PrintWriter out) {
-        return json ? spec.commandLine().getErr() : out;
-    }
-
-    private void print(Scenarios.Outcome outcome, PrintWriter out) {
-        if (json) {
-            printLine(out, ReportText.json(outcome.report(), Map.of(), outcome.about()));
-        } else {
-            outcome.about().forEach((name, value) -> printLine(out, name + ": " + value));
-            printLine(out, ReportText.of(outcome.report(), Map.of()));
+    private CheckReport scenario(ScenarioRun run) throws IOException, InterruptedException {
+        run.about.put("scenario", scenarios.scenario);
+        CheckReport report = run.run();
+        if (!json) {
+            run.about.forEach((name, value) -> progress(name + ": " + value));
         }
+        report(run, report);
+        return report;
     }
 
-    private int run(RunPlan plan, PrintWriter out) throws IOException, InterruptedException {
-        PrintWriter progress = progress(out);
-        printLine(progress, "replay: " + plan.replay());
-        Map<Fault, Integer> done = new ChaosRun(plan, line -> printLine(progress, line)).run();
-        CheckReport report = CheckCommand.check(plan.history());
-        Map<String, Object> about = new LinkedHashMap<>();
-        about.put("seed", plan.seed());
-        about.put("minutes", minutes);
-        about.put("nodes", nodes);
-        about.put("client", client);
-        about.put("broker", scenarios.kafkaHome.isPresent() ? "kafka" : "braid");
-        about.put("replay", plan.replay());
+    private int run(RunPlan plan) throws IOException, InterruptedException {
+        progress("replay: " + plan.replay());
+        ChaosRun run = new ChaosRun(plan, this::progress);
+        CheckReport report = run.run();
+        run.about.put("seed", plan.seed());
+        run.about.put("minutes", minutes);
+        run.about.put("nodes", nodes);
+        run.about.put("client", client);
+        run.about.put("broker", plan.broker());
+        run.about.put("replay", plan.replay());
         if (data != null || !report.valid()) {
-            about.put("history", plan.history().toString());
+            run.about.put("history", plan.history().toString());
         }
-        printLine(out, json ? ReportText.json(report, done, about) : ReportText.of(report, done));
-        keep(plan, plan.history(), report.valid(), progress);
+        report(run, report);
+        int status = finish(plan, report.valid());
         if (!report.valid()) {
-            printLine(progress, "replay: " + plan.replay());
+            progress("replay: " + plan.replay());
         }
-        return report.valid() ? 0 : 1;
+        return status;
     }
 
-    /** Keeps the run's directory if the run failed or the user chose it; otherwise deletes it. */
-    private void keep(RunPlan plan, Path history, boolean good, PrintWriter progress) throws IOException {
+    private void report(ScenarioRun run, CheckReport report) {
+        Map<Fault, Integer> done = run.faults.done();
+        printLine(out(), json ? ReportText.json(report, done, run.about) : ReportText.of(report, done));
+    }
+
+    private void progress(String line) {
+        printLine(json ? err() : out(), line);
+    }
+
+    private int finish(RunPlan plan, boolean good) throws IOException {
+        return finish(plan, plan.history(), good);
+    }
+
+    /** Deletes the run's directory unless the run failed or the user chose it, and returns the exit status. */
+    private int finish(RunPlan plan, Path history, boolean good) throws IOException {
         if (data != null || !good) {
-            printLine(progress, "kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
+            progress("kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
         } else {
             Directories.remove(plan.directory());
         }
+        return good ? 0 : 1;
     }
 
     private RunPlan plan() throws IOException {
@@ -300,63 +301,50 @@ public final class ChaosCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        if (!ScenarioOptions.ALL.contains(scenarios.scenario)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow, disaster or moves");
-        }
+        rejectIf(
+                !ScenarioOptions.ALL.contains(scenarios.scenario),
+                "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow, disaster or moves");
         if (scenarios.plans != null) {
             chosenPlans();
-            if (nodes != 3 || !BraidMachines.networkCanBeCut()) {
-                throw new ParameterException(spec.commandLine(), "--plans requires Linux and exactly 3 nodes");
-            }
+            rejectIf(nodes != 3 || !BraidMachines.networkCanBeCut(), "--plans requires Linux and exactly 3 nodes");
         }
-        if (scenarios.bootstrap != null && (scenarios.stopCommand == null || scenarios.startCommand == null)) {
-            throw new ParameterException(spec.commandLine(), "--bootstrap requires --stop-command and --start-command");
-        }
-        if (nodes < 1 || nodes > 9 || minutes <= 0 || partitions < 1 || rate < 3) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--nodes must be 1 to 9, --minutes and --partitions must be positive, and --rate must be at least 3");
-        }
-        if (planted != PlantedBug.NONE && scenarios.kafkaHome.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "--plant cannot be combined with --kafka-home");
-        }
-        if (!planted.producerSettings().isEmpty() && library != ClientKind.KAFKA) {
-            throw new ParameterException(
-                    spec.commandLine(), "this planted bug is a kafka-clients setting; use --client kafka");
-        }
-        if (gateways
-                && (scenarios.kafkaHome.isPresent()
-                        || scenarios.plans != null
-                        || !scenarios.scenario.equals(ScenarioOptions.CHAOS))) {
-            throw new ParameterException(
-                    spec.commandLine(), "--gateways cannot be combined with --kafka-home, --plans or --scenario");
-        }
+        rejectIf(
+                scenarios.bootstrap != null && (scenarios.stopCommand == null || scenarios.startCommand == null),
+                "--bootstrap requires --stop-command and --start-command");
+        rejectIf(
+                nodes < 1 || nodes > 9 || minutes <= 0 || partitions < 1 || rate < 3,
+                "--nodes must be 1 to 9, --minutes and --partitions must be positive, and --rate must be at least 3");
+        rejectIf(
+                planted != PlantedBug.NONE && scenarios.kafkaHome.isPresent(),
+                "--plant cannot be combined with --kafka-home");
+        rejectIf(
+                !planted.producerSettings().isEmpty() && library != ClientKind.KAFKA,
+                "this planted bug is a kafka-clients setting; use --client kafka");
+        rejectIf(
+                gateways
+                        && (scenarios.kafkaHome.isPresent()
+                                || scenarios.plans != null
+                                || !scenarios.scenario.equals(ScenarioOptions.CHAOS)),
+                "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         boolean disaster = scenarios.scenario.equals(ScenarioOptions.DISASTER);
         boolean moves = scenarios.scenario.equals(ScenarioOptions.MOVES);
-        if (moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves");
-        }
-        if ((disaster || moves)
-                && (noStore
-                        || noTransactions
-                        || planted != PlantedBug.NONE
-                        || scenarios.kafkaHome.isPresent()
-                        || scenarios.plans != null
-                        || scenarios.bootstrap != null)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--scenario " + scenarios.scenario
-                            + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
-                            + " --plans or --bootstrap");
-        }
-        if (scenarios.restoreNodes < 1 || scenarios.restoreNodes > 9) {
-            throw new ParameterException(
-                    spec.commandLine(), "--restore-nodes must be 1 to 9, but is " + scenarios.restoreNodes);
-        }
+        rejectIf(
+                moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA),
+                "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves");
+        rejectIf(
+                (disaster || moves)
+                        && (noStore
+                                || noTransactions
+                                || planted != PlantedBug.NONE
+                                || scenarios.kafkaHome.isPresent()
+                                || scenarios.plans != null
+                                || scenarios.bootstrap != null),
+                "--scenario " + scenarios.scenario
+                        + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
+                        + " --plans or --bootstrap");
+        rejectIf(
+                scenarios.restoreNodes < 1 || scenarios.restoreNodes > 9,
+                "--restore-nodes must be 1 to 9, but is " + scenarios.restoreNodes);
         return new RunPlan(
                 seed == null ? System.currentTimeMillis() % 1_000_000 : seed,
                 (long) (minutes * 60_000),
@@ -387,11 +375,7 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private Path braid() {
         String command = System.getProperty("braid.command");
-        if (command == null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "cannot locate bin/braid to start the nodes; run this command as bin/braid chaos");
-        }
+        rejectIf(command == null, "cannot locate bin/braid to start the nodes; run this command as bin/braid chaos");
         return Path.of(command).toAbsolutePath();
     }
 
@@ -400,9 +384,7 @@ public final class ChaosCommand implements Callable<Integer> {
             return Files.createTempDirectory("braid-chaos-");
         }
         Files.createDirectories(data);
-        if (!Directories.isEmpty(data)) {
-            throw new ParameterException(spec.commandLine(), data + " is not empty");
-        }
+        rejectIf(!Directories.isEmpty(data), data + " is not empty");
         return data.toAbsolutePath();
     }
 

@@ -2,28 +2,22 @@ package io.braid.chaos;
 
 import io.braid.chaos.clock.NodeClocks;
 import io.braid.chaos.cluster.BraidMachines;
-import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.cluster.PartitionMoves;
 import io.braid.chaos.cluster.ShardMoves;
 import io.braid.chaos.cluster.SharedStore;
 import io.braid.chaos.fault.BraidFaults;
 import io.braid.chaos.fault.Fault;
-import io.braid.chaos.fault.FaultLog;
 import io.braid.chaos.fault.Nemesis;
 import io.braid.chaos.fault.Schedule;
-import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
+import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Load;
-import io.braid.chaos.load.LoadPlan;
 import io.braid.chaos.load.TransactionalLoad;
 import io.braid.chaos.mix.Mix;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +30,7 @@ import java.util.function.Consumer;
  * One chaos run: starts a cluster and clients, injects faults, heals them and performs the final read. Writes a
  * history. Used by one thread.
  */
-final class ChaosRun {
+final class ChaosRun extends ScenarioRun {
     /** Shortens Apache Kafka's group timeouts, which would otherwise outlast the faults. */
     static final Map<String, String> KAFKA_GROUP_SETTINGS = Map.of(
             "offsets.topic.num.partitions", "8",
@@ -46,42 +40,54 @@ final class ChaosRun {
             "group.consumer.min.heartbeat.interval.ms", "1000",
             "group.consumer.heartbeat.interval.ms", "1000");
 
-    static final Duration RECOVERY = Duration.ofMinutes(3);
-    private static final int WRITERS = 3;
-    private static final int RECORD_BYTES = 150;
     static final int SMALL_DISK_SPARE_MIB = 700;
 
-    private final RunPlan plan;
-    private final Consumer<String> log;
     private final Random churn;
     private long nextChurnMs;
 
-    ChaosRun(RunPlan plan, Consumer<String> log) {
-        this.plan = plan;
-        this.log = log;
+    ChaosRun(RunPlan plan, Consumer<String> log) throws IOException {
+        super("nemesis", plan, log);
         this.churn = new Random(plan.seed() + 1);
     }
 
-    /**
-     * Runs to completion.
-     *
-     * @return the number of injections of each fault
-     */
-    Map<Fault, Integer> run() throws IOException, InterruptedException {
-        Files.createDirectories(plan.directory());
-        try (HistoryFile history = new HistoryFile(plan.history());
-                LocalCluster cluster = cluster()) {
-            Thread hook = new Thread(cluster::close);
-            Runtime.getRuntime().addShutdownHook(hook);
-            history.note(Op.Note.Kind.RUN, "chaos", plan.replay());
-            log.accept("starting " + plan.nodes() + " nodes in " + plan.directory());
-            Optional<NodeClocks> clocks = installClocks(cluster);
-            cluster.start();
-            try (ClusterAdmin admin = new ClusterAdmin(cluster.brokers())) {
-                return injectFaults(cluster, admin, clocks, history);
-            } finally {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            }
+    @Override
+    void execute() throws IOException, InterruptedException {
+        LocalCluster cluster =
+                own(plan.kafkaHome().isPresent() ? KafkaNodes.cluster(kafkaSetup(plan)) : new BraidMachines(setup()));
+        history.note(Op.Note.Kind.RUN, "chaos", plan.replay());
+        Optional<NodeClocks> clocks = installClocks(cluster);
+        startNodes();
+        Brokers gateways = Brokers.at(cluster.gateways());
+        Clients clients = new Clients(
+                plan.gateways() ? gateways : cluster.brokers(),
+                history,
+                plan.plant().producerSettings());
+        PartitionMoves movable = new PartitionMoves(admin, plan.nodes(), plan.replicas());
+        movable.add(RunPlan.TOPIC, plan.partitions());
+        Load load = startLoad(plan.load(RunPlan.TOPIC, RECORD_BYTES, 3), clients);
+        Optional<TransactionalLoad> transactions =
+                plan.transactions() ? Optional.of(transactions(clients)) : Optional.empty();
+        if (transactions.isPresent()) {
+            TransactionalLoad.TOPICS.forEach(topic -> movable.add(topic, TransactionalLoad.PARTITIONS));
+            transactions.get().start();
+        }
+        Optional<Mix> mix = plan.mix() ? Optional.of(startMix(clients.brokers(), gateways, movable)) : Optional.empty();
+
+        injectFaults(cluster, clocks, movable, load);
+        mix.ifPresent(Mix::stop); // Frees the CPU for recovery.
+        awaitRecovery();
+        if (!admin.awaitReassignments(RECOVERY)) {
+            faults.stuck("some partitions are still moving");
+        }
+
+        log.accept("performing the final read");
+        load.readAll(RECOVERY);
+        transactions.ifPresent(each -> each.readAll(RECOVERY));
+        if (mix.isPresent()) {
+            mix.get().readAll(RECOVERY);
+        }
+        if (plan.store()) {
+            log.accept("the store holds " + new SharedStore(plan.directory()).objects() + " objects");
         }
     }
 
@@ -102,91 +108,38 @@ final class ChaosRun {
         return Optional.of(clocks);
     }
 
-    private Map<Fault, Integer> injectFaults(
-            LocalCluster cluster, ClusterAdmin admin, Optional<NodeClocks> clocks, HistoryFile history)
+    private Mix startMix(Brokers brokers, Brokers gateways, PartitionMoves movable) throws InterruptedException {
+        Mix mix = new Mix(brokers, gateways, history, plan.seed());
+        onClose(mix::close);
+        admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
+        Mix.VIEWED_TOPICS.forEach(movable::addViewed);
+        Mix.OTHER_TOPICS.forEach(movable::add);
+        mix.start(plan.transactions(), plan.plant().queueSettings());
+        return mix;
+    }
+
+    private void injectFaults(LocalCluster cluster, Optional<NodeClocks> clocks, PartitionMoves movable, Load load)
             throws IOException, InterruptedException {
-        admin.createTopic(RunPlan.TOPIC, plan.partitions(), plan.replicas(), plan.minInSync());
-        FaultLog done = new FaultLog(history, log);
         Optional<BraidMachines> braid =
                 Optional.of(cluster).filter(BraidMachines.class::isInstance).map(BraidMachines.class::cast);
         Optional<ShardMoves> moves = braid.map(each -> new ShardMoves(each, plan.replicas()));
-        PartitionMoves movable = new PartitionMoves(admin, plan.nodes(), plan.replicas());
-        movable.add(RunPlan.TOPIC, plan.partitions());
         Optional<BraidFaults> braidFaults = braid.map(each ->
-                new BraidFaults(each, admin, moves.get(), movable, clocks, new SharedStore(plan.directory()), done));
-        Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, done);
-        try (Load load = new Load(load(plan, cluster), history);
-                TransactionalLoad transactions =
-                        new TransactionalLoad(plan.client(), clients(cluster), RunPlan.TOPIC, history, plan.seed());
-                Mix mix = new Mix(clients(cluster), cluster.gateways(), history)) {
-            load.start();
-            if (plan.transactions()) {
-                for (String topic : transactions.topics()) {
-                    admin.createTopic(topic, transactions.partitions(), plan.replicas(), plan.minInSync());
-                    movable.add(topic, transactions.partitions());
-                }
-                transactions.start();
-            }
-            if (plan.mix()) {
-                admin.ignoreTopics(Mix.TRANSIENT_PREFIX);
-                Mix.VIEWED_TOPICS.forEach(movable::addViewed);
-                Mix.OTHER_TOPICS.forEach(movable::add);
-                mix.start(plan.seed(), plan.transactions(), plan.plant().queueSettings());
-            }
-            if (plan.plant() == PlantedBug.UNCLEAN) {
-                new UncleanElection(braid.orElseThrow(), admin, history, log).run(RunPlan.TOPIC);
-            } else {
-                Set<Fault> faults = supportedFaults(moves, clocks.isPresent());
-                Schedule schedule = Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), faults);
-                nemesis.run(schedule, () -> {
-                    recordUnexpectedExits(cluster, history);
-                    churn(load, history);
-                });
-            }
-            log.accept("healing all faults and waiting for recovery");
-            nemesis.healAll();
-            mix.stop(); // Frees the CPU for recovery.
-            awaitRecovery(cluster, admin, history);
-            if (!admin.awaitReassignments(RECOVERY)) {
-                history.note(Op.Note.Kind.STUCK, "chaos", "some partitions are still moving");
-            }
-            load.stopWriting();
-            log.accept("performing the final read");
-            load.readAll(RECOVERY);
-            if (plan.transactions()) {
-                transactions.readAll(RECOVERY);
-            }
-            if (plan.mix()) {
-                mix.readAll(RECOVERY);
-            }
-            recordUnexpectedExits(cluster, history);
-            if (plan.store()) {
-                log.accept("the store holds " + new SharedStore(plan.directory()).objects() + " objects");
-            }
+                new BraidFaults(each, admin, moves.get(), movable, clocks, new SharedStore(plan.directory()), faults));
+        Nemesis nemesis = new Nemesis(cluster, admin, braidFaults, faults);
+        if (plan.plant() == PlantedBug.UNCLEAN) {
+            new UncleanElection(braid.orElseThrow(), admin, faults).run(RunPlan.TOPIC);
+        } else {
+            Set<Fault> supported = supportedFaults(moves, clocks.isPresent());
+            nemesis.run(Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), supported), () -> {
+                recordExits();
+                churn(load);
+            });
         }
-        return done.done();
+        log.accept("healing all faults and waiting for recovery");
+        nemesis.healAll();
     }
 
-    static void awaitRecovery(LocalCluster cluster, ClusterAdmin admin, HistoryFile history)
-            throws InterruptedException {
-        for (int node = 1; node <= cluster.size(); node++) {
-            if (!cluster.awaitReady(node, RECOVERY)) {
-                history.note(Op.Note.Kind.STUCK, "chaos", "node " + node + " did not become ready");
-            }
-        }
-        Optional<String> missing = admin.awaitInSync(RECOVERY);
-        missing.ifPresent(description -> history.note(Op.Note.Kind.STUCK, "chaos", description));
-    }
-
-    /** Records each unexpected node exit as an anomaly. */
-    private void recordUnexpectedExits(LocalCluster cluster, HistoryFile history) {
-        for (String death : cluster.unexpectedExits()) {
-            history.note(Op.Note.Kind.DIED, "chaos", death);
-            log.accept(death);
-        }
-    }
-
-    private void churn(Load load, HistoryFile history) {
+    private void churn(Load load) {
         load.replaceBroken();
         if (history.nowMs() >= nextChurnMs) {
             if (nextChurnMs > 0) {
@@ -203,7 +156,7 @@ final class ChaosRun {
     /** Returns the requested faults that this cluster and machine support. */
     private Set<Fault> supportedFaults(Optional<ShardMoves> moves, boolean clocks)
             throws IOException, InterruptedException {
-        Set<Fault> faults = EnumSet.noneOf(Fault.class);
+        Set<Fault> supported = EnumSet.noneOf(Fault.class);
         for (Fault fault : wantedFaults()) {
             if ((moves.isEmpty() && !fault.isProcessFault())
                     || (fault == Fault.CLOCK && !clocks)
@@ -215,46 +168,20 @@ final class ChaosRun {
             } else if (fault == Fault.MOVE && !moves.get().available()) {
                 log.accept("skipping move: the command 'shards move' is not available");
             } else {
-                faults.add(fault);
+                supported.add(fault);
             }
         }
-        return faults;
+        return supported;
     }
 
-    private String clients(LocalCluster cluster) {
-        return plan.gateways() ? cluster.gateways() : cluster.bootstrap();
+    /** Returns a Braid cluster that supports only process faults. */
+    static BraidMachines plainCluster(RunPlan plan) throws IOException, InterruptedException {
+        return new BraidMachines(setup(plan, BraidMachines.Network.NOTHING, 0));
     }
 
-    static LoadPlan load(RunPlan plan, LocalCluster cluster) {
-        return new LoadPlan(
-                plan.client(),
-                plan.gateways() ? Brokers.at(cluster.gateways()) : cluster.brokers(),
-                RunPlan.TOPIC,
-                plan.partitions(),
-                WRITERS,
-                plan.rate(),
-                RECORD_BYTES,
-                2,
-                3,
-                plan.plant().producerSettings(),
-                plan.seed());
-    }
-
-    private LocalCluster cluster() throws IOException, InterruptedException {
-        return plan.kafkaHome().isPresent()
-                ? kafka(plan, plan.kafkaHome().get(), plan.directory())
-                : new BraidMachines(setup());
-    }
-
-    /**
-     * Creates an Apache Kafka cluster of the planned size.
-     *
-     * @param home a distribution or a directory of jars
-     * @param directory the directory for node data and logs
-     */
-    static LocalCluster kafka(RunPlan plan, Path home, Path directory) throws IOException, InterruptedException {
-        return KafkaNodes.cluster(
-                new KafkaNodes.Setup(home, directory, plan.nodes(), plan.heap(), KAFKA_GROUP_SETTINGS));
+    static KafkaNodes.Setup kafkaSetup(RunPlan plan) {
+        return new KafkaNodes.Setup(
+                plan.kafkaHome().orElseThrow(), plan.directory(), plan.nodes(), plan.heap(), KAFKA_GROUP_SETTINGS);
     }
 
     private BraidMachines.Setup setup() throws IOException {

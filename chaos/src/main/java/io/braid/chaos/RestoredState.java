@@ -3,11 +3,12 @@ package io.braid.chaos;
 import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
+import io.braid.chaos.load.Clients;
+import io.braid.perf.measure.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -31,7 +32,7 @@ final class RestoredState {
     }
 
     void addTopic(String topic, int count) {
-        IntStream.range(0, count).forEach(partition -> partitions.add(new TopicPartition(topic, partition)));
+        partitions.addAll(Clients.partitions(topic, count));
     }
 
     /** Records the end offsets, after allowing the coordinators time to end the open transactions. */
@@ -58,11 +59,8 @@ final class RestoredState {
     }
 
     /** Waits until every partition has grown. After a timeout, the checker reports the missing writes. */
-    void awaitNewRecords() throws InterruptedException {
-        long deadlineMs = history.nowMs() + TIMEOUT.toMillis();
-        while (history.nowMs() < deadlineMs && !hasGrown(admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED))) {
-            Thread.sleep(POLL_MS);
-        }
+    void awaitNewRecords() {
+        Wait.until(TIMEOUT, POLL_MS, () -> hasGrown(admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED)));
     }
 
     private boolean hasGrown(Map<TopicPartition, Long> now) {
@@ -71,10 +69,9 @@ final class RestoredState {
     }
 
     private void add(String kind, TopicPartition partition, long offset, String field, Object value) {
-        history.add(new Op.Event(
-                history.nowMs(),
+        history.event(
                 Op.RESTORE,
                 kind,
-                Map.of("topic", partition.topic(), "k", partition.partition(), "o", offset, field, value)));
+                Map.of("topic", partition.topic(), "k", partition.partition(), "o", offset, field, value));
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.chaos;
 
 import io.braid.chaos.fault.Fault;
+import io.braid.chaos.load.LoadPlan;
 import io.braid.perf.measure.ClientKind;
 import java.nio.file.Path;
 import java.util.Map;
@@ -49,8 +50,8 @@ record RunPlan(
         return directory.resolve(HISTORY);
     }
 
-    /** Returns this plan for a cluster of another size in the same directory. */
-    RunPlan withNodes(int count) {
+    /** Returns this plan for another cluster. */
+    RunPlan on(int count, Optional<Path> kafka, Path data) {
         return new RunPlan(
                 seed,
                 lengthMs,
@@ -58,9 +59,9 @@ record RunPlan(
                 faults,
                 plant,
                 client,
-                kafkaHome,
+                kafka,
                 braid,
-                directory,
+                data,
                 heap,
                 partitions,
                 rate,
@@ -69,6 +70,14 @@ record RunPlan(
                 mix,
                 store,
                 settings);
+    }
+
+    String broker() {
+        return kafkaHome.isPresent() ? "kafka" : "braid";
+    }
+
+    LoadPlan load(String topic, int recordBytes, int membersPerGroup) {
+        return new LoadPlan(client, topic, partitions, rate, recordBytes, membersPerGroup, seed);
     }
 
     int replicas() {

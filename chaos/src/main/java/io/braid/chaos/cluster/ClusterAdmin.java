@@ -1,6 +1,8 @@
 package io.braid.chaos.cluster;
 
+import io.braid.chaos.load.Clients;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -77,20 +78,11 @@ public final class ClusterAdmin implements AutoCloseable {
      * @return false on timeout
      */
     public boolean awaitWritten(String topic, int partitions, Duration timeout) throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> latest = IntStream.range(0, partitions)
-                .mapToObj(partition -> new TopicPartition(topic, partition))
-                .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() < deadlineNs) {
-            if (await(admin.listOffsets(latest).all())
-                    .value()
-                    .filter(ends -> ends.values().stream().allMatch(end -> end.offset() > 0))
-                    .isPresent()) {
-                return true;
-            }
-            Thread.sleep(100);
-        }
-        return false;
+        List<TopicPartition> all = Clients.partitions(topic, partitions);
+        return Wait.until(timeout, 100, () -> {
+            Map<TopicPartition, Long> ends = endOffsets(all, IsolationLevel.READ_UNCOMMITTED);
+            return !ends.isEmpty() && ends.values().stream().allMatch(end -> end > 0);
+        });
     }
 
     /** Returns the end offsets of the partitions, or an empty map if a request fails. */
@@ -168,17 +160,11 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Waits until no partition is moving. Returns false on timeout. */
     public boolean awaitReassignments(Duration timeout) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (await(admin.listPartitionReassignments().reassignments())
-                .value()
-                .filter(Map::isEmpty)
-                .isEmpty()) {
-            if (System.nanoTime() > deadlineNs) {
-                return false;
-            }
-            Thread.sleep(100);
-        }
-        return true;
+        return Wait.until(
+                timeout, 100, () -> await(admin.listPartitionReassignments().reassignments())
+                        .value()
+                        .filter(Map::isEmpty)
+                        .isPresent());
     }
 
     /** Triggers a preferred or unclean leader election for all partitions. */

@@ -3,7 +3,6 @@ package io.braid.chaos.cluster;
 import io.braid.perf.nodes.NodeCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * A Braid or Apache Kafka cluster that supports machine failures. Every node is both broker and controller. Used by one
@@ -33,9 +32,6 @@ public interface Machines extends NodeCluster {
 
     /** Returns the file with the node's standard output and error since its first start. */
     Path log(int node);
-
-    /** Describes the unexpected exits since the previous call. */
-    List<String> unexpectedExits();
 
     /**
      * Exhausts the last node's disk space.

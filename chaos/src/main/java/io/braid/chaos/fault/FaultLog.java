@@ -9,12 +9,14 @@ import java.util.function.Consumer;
 /** Counts faults and records them in the history and the progress output. Used by one thread. */
 public final class FaultLog {
     private final HistoryFile history;
+    private final String process;
     private final Consumer<String> log;
     private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
 
     /** Creates a fault log that passes one line per fault to {@code log}. */
-    public FaultLog(HistoryFile history, Consumer<String> log) {
+    public FaultLog(HistoryFile history, String process, Consumer<String> log) {
         this.history = history;
+        this.process = process;
         this.log = log;
     }
 
@@ -29,13 +31,14 @@ public final class FaultLog {
         note(description);
     }
 
-    void note(String description) {
-        history.note(Op.Note.Kind.FAULT, "nemesis", description);
+    public void note(String description) {
+        history.note(Op.Note.Kind.FAULT, process, description);
         log.accept(String.format("%7.1f s  %s", history.nowMs() / 1000.0, description));
     }
 
     /** Records that the cluster did not recover, which is an anomaly. */
-    void stuck(String description) {
-        history.note(Op.Note.Kind.STUCK, "nemesis", description);
+    public void stuck(String description) {
+        history.stuck(process, description);
+        log.accept("stuck: " + description);
     }
 }

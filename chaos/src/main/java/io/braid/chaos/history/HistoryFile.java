@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -45,6 +46,21 @@ public final class HistoryFile implements AutoCloseable {
     /** Adds a note with the current time. */
     public void note(Op.Note.Kind kind, String process, String text) {
         add(new Op.Note(nowMs(), kind, process, text));
+    }
+
+    /** Notes that the cluster or a client did not recover, which is an anomaly. */
+    public void stuck(String process, String text) {
+        note(Op.Note.Kind.STUCK, process, text);
+    }
+
+    /** Notes an error that a client library reported, which is not an anomaly. */
+    public void error(String process, Throwable error) {
+        note(Op.Note.Kind.ERROR, process, Errors.text(error));
+    }
+
+    /** Adds an event with the current time. */
+    public void event(String process, String kind, Map<String, Object> fields) {
+        add(new Op.Event(nowMs(), process, kind, fields));
     }
 
     @Override

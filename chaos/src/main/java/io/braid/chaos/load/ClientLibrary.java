@@ -2,23 +2,47 @@ package io.braid.chaos.load;
 
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
+import java.time.Duration;
+import java.util.Map;
 
-/**
- * Creates the clients of a run, with safe settings and timeouts of a few seconds so that a short run exercises them.
- */
-interface ClientLibrary {
-
-    /** Creates an idempotent producer with acks=all, unless the plan overrides these settings. */
-    LoadProducer producer(LoadPlan plan, String name);
-
-    /** Creates a consumer with manual assignment and, unless it scans, no offset reset policy. */
-    LoadConsumer reader(LoadPlan plan, String name);
+/** The library of a client of the {@link Load}. */
+enum ClientLibrary {
+    KAFKA,
+    /** Braid's clients, with consumers that fetch each partition by its offset. */
+    FETCHING,
+    /** Braid's clients, with consumers that scan every topic. */
+    SCANNING;
 
     /**
-     * Creates a group member that starts at the earliest offset if none is committed.
-     *
-     * @param protocol classic or consumer
-     * @param leaves whether the member leaves the group on close; otherwise its session expires
+     * An expired record has an unknown outcome and cannot be checked. Kafka's producer also bumps its epoch and resends the
+     * following batches with new sequence numbers (Sender.failBatch), which creates duplicates that no broker can detect.
      */
-    LoadConsumer member(LoadPlan plan, String name, String group, String protocol, boolean leaves);
+    private static final int DELIVERY_MS = 900_000;
+
+    private static final Map<String, Object> WRITING =
+            Map.of("acks", "all", "enable.idempotence", true, "linger.ms", 5, "delivery.timeout.ms", DELIVERY_MS);
+    private static final Map<String, Object> READING = Map.of("max.poll.records", 2000);
+
+    /** Creates an idempotent producer with acks=all, unless a planted bug overrides these settings. */
+    LoadProducer producer(Clients clients, String name) {
+        return this == KAFKA
+                ? LoadProducer.of(clients.producer(name, WRITING))
+                : LoadProducer.of(clients.braidProducer(name, Duration.ofMillis(DELIVERY_MS))
+                        .build());
+    }
+
+    /** Creates a consumer with manual assignment. */
+    LoadConsumer reader(Clients clients, String name) {
+        return this == KAFKA
+                ? LoadConsumer.of(clients.consumer(name, READING), true)
+                : LoadConsumer.of(clients.braidConsumer(name, this == SCANNING).build());
+    }
+
+    /** @param leaves whether the member leaves the group on close; otherwise its session expires */
+    LoadConsumer member(Clients clients, String name, String group, String protocol, boolean leaves) {
+        return this == KAFKA
+                ? LoadConsumer.of(clients.member(name, group, protocol, READING), leaves)
+                : LoadConsumer.of(clients.braidMember(name, this == SCANNING, group, protocol, leaves)
+                        .build());
+    }
 }

@@ -1,10 +1,9 @@
 package io.braid.chaos.load;
 
-import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Errors;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.perf.measure.LoadConsumer;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,44 +13,26 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** A group member that commits after each poll that returns records. */
-final class GroupReader implements TailReader {
-    private static final Duration POLL = Duration.ofMillis(200);
+final class GroupReader extends TailReader {
 
-    private final LoadPlan plan;
-    private final HistoryFile history;
-    private final String process;
+    private final String topic;
     private final String group;
-    private final LoadConsumer consumer;
     private final Map<Integer, Long> progress;
     private final Set<Integer> mine = new HashSet<>();
     private final Map<Integer, Long> committed = new HashMap<>();
-    private volatile boolean stopping;
-    private ReaderSteps steps;
 
     /** @param progress the highest next offset per partition across all members of the group */
     GroupReader(
-            LoadPlan plan,
-            HistoryFile history,
-            String process,
-            String group,
+            Clients clients,
+            String name,
             LoadConsumer consumer,
+            String topic,
+            String group,
             Map<Integer, Long> progress) {
-        this.plan = plan;
-        this.history = history;
-        this.process = process;
+        super(clients, name, consumer, 0);
+        this.topic = topic;
         this.group = group;
-        this.consumer = consumer;
         this.progress = progress;
-    }
-
-    @Override
-    public String name() {
-        return process;
-    }
-
-    @Override
-    public void stop() {
-        stopping = true;
     }
 
     String group() {
@@ -68,26 +49,22 @@ final class GroupReader implements TailReader {
 
     @Override
     public void run() {
-        try {
-            ReaderSteps reading = new ReaderSteps(history, process, consumer);
-            steps = reading;
-            consumer.subscribe(plan.topic(), new Assignments());
-            while (!stopping) {
-                reading.poll(POLL);
-                commit(reading);
+        try (consumer) {
+            consumer.subscribe(topic, new Assignments());
+            while (!stopping()) {
+                steps.poll(POLL);
+                commit();
             }
-        } finally {
-            consumer.close();
         }
     }
 
-    private void commit(ReaderSteps reading) {
+    private void commit() {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (int partition : mine) {
-            long next = reading.nextOffset(partition);
+            long next = steps.nextOffset(partition);
             progress.merge(partition, next, Math::max);
             if (next >= 0 && next != committed.getOrDefault(partition, -1L)) {
-                offsets.put(new TopicPartition(plan.topic(), partition), next);
+                offsets.put(new TopicPartition(topic, partition), next);
             }
         }
         if (offsets.isEmpty()) {
@@ -100,13 +77,13 @@ final class GroupReader implements TailReader {
         } catch (KafkaException e) {
             // Some of these errors mean that nothing was committed. Treating all as unknown only makes the check more
             // lenient.
-            history.note(Op.Note.Kind.ERROR, process, "commit: " + Errors.text(e));
+            history.note(Op.Note.Kind.ERROR, name, "commit: " + Errors.text(e));
             outcome = Outcome.INFO;
         }
         long now = history.nowMs();
         for (Map.Entry<TopicPartition, Long> each : offsets.entrySet()) {
             int partition = each.getKey().partition();
-            history.add(new Op.Commit(now, process, group, partition, each.getValue(), outcome));
+            history.add(new Op.Commit(now, name, group, partition, each.getValue(), outcome));
             if (outcome == Outcome.OK) {
                 committed.put(partition, each.getValue());
             }
@@ -122,7 +99,7 @@ final class GroupReader implements TailReader {
                 mine.add(partition.partition());
                 committed.remove(partition.partition());
                 steps.forget(partition.partition());
-                history.add(new Op.Assign(history.nowMs(), process, group, partition.partition(), -1));
+                history.add(new Op.Assign(history.nowMs(), name, group, partition.partition(), -1));
             }
         }
 

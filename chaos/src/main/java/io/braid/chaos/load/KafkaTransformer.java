@@ -1,6 +1,5 @@
 package io.braid.chaos.load;
 
-import io.braid.chaos.history.HistoryFile;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,18 +12,21 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** A transformer that uses kafka-clients. */
-final class KafkaTransformer extends Transformer {
-    KafkaTransformer(TransactionalLoad load, HistoryFile history, String name, long seed) {
-        super(load, history, name, seed);
+/**
+ * A consume-transform-produce loop: reads committed records as a group member, then writes one result per record and
+ * commits the offsets in the same transaction. Occasionally abandons a transaction and restarts with new clients.
+ */
+final class KafkaTransformer extends Workload {
+    KafkaTransformer(Clients clients, String name, long seed) {
+        super(clients, name, seed);
     }
 
     @Override
-    void runNewClients() {
-        KafkaProducer<byte[], byte[]> producer = load.producer(name);
-        try (KafkaConsumer<byte[], byte[]> consumer = load.consumer(name, TransactionalLoad.GROUP)) {
+    protected void run() {
+        KafkaProducer<byte[], byte[]> producer = clients.transactionalProducer(name);
+        try (KafkaConsumer<byte[], byte[]> consumer = TransactionalLoad.member(clients, name)) {
             producer.initTransactions();
-            consumer.subscribe(List.of(load.inputTopic()));
+            consumer.subscribe(List.of(TransactionalLoad.INPUT));
             boolean lives = true;
             while (lives && !stopping()) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
@@ -43,12 +45,12 @@ final class KafkaTransformer extends Transformer {
         producer.beginTransaction();
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            var unused =
-                    producer.send(new ProducerRecord<>(load.outputTopic(), record.partition(), null, record.value()));
+            var unused = producer.send(
+                    new ProducerRecord<>(TransactionalLoad.OUTPUT, record.partition(), null, record.value()));
             next.put(
                     new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
         }
-        if (crashes()) {
+        if (random.nextInt(TransactionalLoad.MEAN_POLLS_BEFORE_CRASH) == 0) {
             producer.flush();
             return false;
         }

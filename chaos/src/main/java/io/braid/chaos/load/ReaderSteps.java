@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 
@@ -33,6 +34,16 @@ final class ReaderSteps {
         this.history = history;
         this.process = process;
         this.consumer = consumer;
+    }
+
+    void assignFromZero(List<TopicPartition> partitions) {
+        consumer.assign(partitions);
+        partitions.forEach(partition -> seek(partition, 0));
+    }
+
+    void seek(TopicPartition partition, long offset) {
+        consumer.seek(partition, offset);
+        history.add(new Op.Assign(history.nowMs(), process, "", partition.partition(), offset));
     }
 
     /** Returns the next offset to read, or -1. */
@@ -66,7 +77,7 @@ final class ReaderSteps {
             history.note(Op.Note.Kind.OUT_OF_RANGE, process, e.toString());
             return false;
         } catch (KafkaException e) {
-            history.note(Op.Note.Kind.ERROR, process, Errors.text(e));
+            history.error(process, e);
             return false;
         }
     }

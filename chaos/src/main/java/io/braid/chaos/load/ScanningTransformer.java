@@ -1,36 +1,33 @@
 package io.braid.chaos.load;
 
-import io.braid.chaos.history.HistoryFile;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.ConsumerRecords;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.TransactionalProducer;
-import io.braid.perf.measure.Brokers;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 
-/** A transformer that uses Braid's clients and scans its input. It also aborts some transactions, and reads their input again. */
-final class ScanningTransformer extends Transformer {
+/** Like {@link KafkaTransformer}, but uses Braid's clients and scans its input. It also aborts some transactions, and reads their input again. */
+final class ScanningTransformer extends Workload {
     private static final int MEAN_POLLS_BEFORE_ABORT = 10;
 
-    ScanningTransformer(TransactionalLoad load, HistoryFile history, String name, long seed) {
-        super(load, history, name, seed);
+    ScanningTransformer(Clients clients, String name, long seed) {
+        super(clients, name, seed);
     }
 
     @Override
-    void runNewClients() {
-        Brokers brokers = Brokers.at(load.bootstrap());
-        TransactionalProducer<byte[], byte[]> producer = BraidLibrary.writing(brokers, name)
-                .deliveryTimeout(Duration.ofSeconds(60))
+    protected void run() {
+
+        TransactionalProducer<byte[], byte[]> producer = clients.braidProducer(name, Duration.ofSeconds(60))
                 .transactionTimeout(Duration.ofSeconds(15))
                 .buildTransactional(name);
-        try (Consumer<byte[], byte[]> consumer = BraidLibrary.SCANNING
-                .joining(brokers, name, TransactionalLoad.GROUP, "classic", true)
+        try (Consumer<byte[], byte[]> consumer = clients.braidMember(
+                        name, true, TransactionalLoad.GROUP, "classic", true)
                 .isolation(IsolationLevel.READ_COMMITTED)
                 .build()) {
-            consumer.subscribe(List.of(load.inputTopic()));
+            consumer.subscribe(List.of(TransactionalLoad.INPUT));
             boolean lives = true;
             while (lives && !stopping()) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
@@ -48,11 +45,11 @@ final class ScanningTransformer extends Transformer {
             TransactionalProducer<byte[], byte[]> producer) {
         producer.begin();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            var unused =
-                    producer.send(new ProducerRecord<>(load.outputTopic(), record.partition(), null, record.value()));
+            var unused = producer.send(
+                    new ProducerRecord<>(TransactionalLoad.OUTPUT, record.partition(), null, record.value()));
         }
         producer.sendOffsets(consumer.takeOffsets());
-        if (crashes()) {
+        if (random.nextInt(TransactionalLoad.MEAN_POLLS_BEFORE_CRASH) == 0) {
             return false;
         }
         if (random.nextInt(MEAN_POLLS_BEFORE_ABORT) == 0) {

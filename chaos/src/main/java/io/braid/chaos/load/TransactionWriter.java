@@ -1,12 +1,11 @@
 package io.braid.chaos.load;
 
-import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Errors;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -17,25 +16,19 @@ import org.apache.kafka.common.errors.TimeoutException;
 /**
  * Runs transactions on a dedicated thread. Each writes one record to several partitions; most commit and some abort.
  */
-public final class TransactionWriter implements Runnable {
+public final class TransactionWriter extends Workload {
     private static final int BYTES = 100;
     private static final int PAUSE_MS = 100;
 
-    private final TransactionalLoad load;
-    private final HistoryFile history;
     private final int number;
-    private final Random random;
-    private volatile boolean stopping;
     private int sequence;
     /** Present if the writer is {@link #busy}. */
     private Optional<LongConsumer> onCommitted = Optional.empty();
 
     /** @param number a producer number that is unique in the history */
-    TransactionWriter(TransactionalLoad load, HistoryFile history, int number, long seed) {
-        this.load = load;
-        this.history = history;
+    TransactionWriter(Clients clients, int number, long seed) {
+        super(clients, "t" + number, seed);
         this.number = number;
-        this.random = new Random(seed);
     }
 
     /** Skips the values of a writer whose thread has exited. */
@@ -49,29 +42,22 @@ public final class TransactionWriter implements Runnable {
         return this;
     }
 
-    void stop() {
-        stopping = true;
-    }
-
     @Override
-    public void run() {
-        while (!stopping) {
-            try (KafkaProducer<byte[], byte[]> producer = load.producer(name())) {
-                producer.initTransactions();
-                boolean usable = true;
-                while (usable && !stopping) {
-                    usable = write(producer, Value.of(number, sequence++));
-                    TransactionalLoad.pause(onCommitted.isPresent() ? 0 : PAUSE_MS);
-                }
-            } catch (KafkaException e) {
-                history.note(Op.Note.Kind.ERROR, name(), Errors.text(e));
-                TransactionalLoad.pause(PAUSE_MS);
+    protected void run() throws InterruptedException {
+        try (KafkaProducer<byte[], byte[]> producer = clients.transactionalProducer(name)) {
+            producer.initTransactions();
+            boolean usable = true;
+            while (usable && !stopping()) {
+                usable = write(producer, Value.of(number, sequence++));
+                Thread.sleep(onCommitted.isPresent() ? 0 : PAUSE_MS);
             }
         }
     }
 
-    private String name() {
-        return "t" + number;
+    @Override
+    void onError(RuntimeException error) throws InterruptedException {
+        history.error(name, error);
+        Thread.sleep(PAUSE_MS);
     }
 
     /** Runs one transaction. Returns false if the producer must be replaced. */
@@ -90,7 +76,7 @@ public final class TransactionWriter implements Runnable {
             producer.beginTransaction();
             for (int partition : partitions) {
                 var unused = producer.send(
-                        new ProducerRecord<>(load.inputTopic(), partition, null, Payload.of(value, BYTES)));
+                        new ProducerRecord<>(TransactionalLoad.INPUT, partition, null, Payload.of(value, BYTES)));
             }
             if (commits) {
                 producer.flush();
@@ -124,6 +110,6 @@ public final class TransactionWriter implements Runnable {
     }
 
     private void ended(long value, long sentMs, List<Integer> partitions, Outcome outcome, String error) {
-        history.add(new Op.Transaction(history.nowMs(), sentMs, name(), value, partitions, outcome, error));
+        history.add(new Op.Transaction(history.nowMs(), sentMs, name, value, partitions, outcome, error));
     }
 }

@@ -1,42 +1,34 @@
 package io.braid.chaos.load;
 
-import io.braid.chaos.history.HistoryFile;
+import io.braid.chaos.history.Errors;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import io.braid.perf.measure.LoadProducer;
 import java.time.Duration;
-import java.util.Random;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** A producer on a dedicated thread that sends records at a steady rate to random partitions. */
-final class Writer implements Runnable {
+final class Writer extends Workload {
     /** The number of consecutive fatal errors after which the producer is replaced. */
     private static final int GIVE_UP_AFTER = 50;
 
     private final LoadPlan plan;
-    private final HistoryFile history;
     private final int number;
-    private final Random random;
     private final LoadProducer producer;
     private final long intervalNs;
-    private volatile boolean stopping;
     private volatile int fatal;
 
     /** @param number a producer number that is unique in the history */
-    Writer(LoadPlan plan, HistoryFile history, int number, LoadProducer producer, long seed) {
+    Writer(Clients clients, LoadPlan plan, int number, ClientLibrary library) {
+        super(clients, "w" + number, plan.seed() + number);
         this.plan = plan;
-        this.history = history;
         this.number = number;
-        this.random = new Random(seed);
-        this.intervalNs = 1_000_000_000L * plan.writers() / plan.recordsPerSecond();
-        this.producer = producer;
-    }
-
-    /** Asks the thread to stop sending; callable from any thread. */
-    void stop() {
-        stopping = true;
+        this.intervalNs = 1_000_000_000L * LoadPlan.WRITERS / plan.recordsPerSecond();
+        this.producer = library.producer(clients, name);
     }
 
     /** Whether the producer has failed permanently and must be replaced. */
@@ -44,18 +36,27 @@ final class Writer implements Runnable {
         return fatal >= GIVE_UP_AFTER;
     }
 
-    /**
-     * Waits for in-flight records, or abandons them if the timeout is zero. Afterward, every send is in the history.
-     * Call after the thread has exited.
-     */
+    /** Stops, and waits for in-flight records unless the timeout is zero. Afterward, every send is in the history. */
     void close(Duration timeout) {
-        producer.close(timeout);
+        stopAll(List.of(this));
+        try {
+            producer.close(timeout);
+        } catch (KafkaException e) {
+            endWith(e);
+        } catch (RuntimeException | Error e) {
+            history.stuck(name, "cannot close the producer: " + e);
+        }
+    }
+
+    @Override
+    void onError(RuntimeException error) {
+        endWith(error);
     }
 
     @Override
     public void run() {
         long dueNs = System.nanoTime();
-        for (int sequence = 0; !stopping; sequence++) {
+        for (int sequence = 0; !stopping(); sequence++) {
             send(Value.of(number, sequence));
             dueNs = Math.max(dueNs + intervalNs, System.nanoTime() - 100 * intervalNs);
             LockSupport.parkNanos(dueNs - System.nanoTime());
@@ -109,7 +110,7 @@ final class Writer implements Runnable {
         history.add(new Op.Send(
                 history.nowMs(),
                 sentMs,
-                "w" + number,
+                name,
                 partition,
                 value,
                 outcome,

@@ -1,7 +1,7 @@
 package io.braid.chaos.mix;
 
-import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
+import io.braid.chaos.load.Clients;
 import io.braid.client.producer.AppendConflictException;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicCollection;
@@ -24,7 +23,7 @@ import org.apache.kafka.common.Uuid;
  * only at offsets that the first round filled. The deleted topic rejects these appends, so an acknowledged record must
  * be in the new topic. The topic is deleted by id, so a delayed request cannot delete the new topic.
  */
-final class ConditionalAppends implements Workload {
+final class ConditionalAppends extends MixWorkload {
     private static final int FIRST_ROUND_END = 5;
     private static final int SECOND_ROUND_END = 3;
     private static final int MAX_RACES = 20;
@@ -32,31 +31,23 @@ final class ConditionalAppends implements Workload {
     /** The outcome of one append, and the partition's end offset as far as the response reveals it. */
     private record Result(boolean appended, long end) {}
 
-    private final MixClients clients;
-    private final String name;
-    private final Random random;
+    private final Clients rival;
     private int created;
 
-    ConditionalAppends(MixClients clients, String name, Random random) {
-        this.clients = clients;
-        this.name = name;
-        this.random = random;
-    }
-
-    @Override
-    public String name() {
-        return name;
+    ConditionalAppends(Route route, String name, Route rival) {
+        super(route, name);
+        this.rival = rival.clients();
     }
 
     @Override
     public void run() throws InterruptedException {
-        try (Producer<byte[], byte[]> direct = producer(MixClients.Route.DIRECT);
-                Producer<byte[], byte[]> forwarded = producer(MixClients.Route.GATEWAY)) {
+        try (Producer<byte[], byte[]> direct = producer(clients);
+                Producer<byte[], byte[]> forwarded = producer(rival)) {
             List<Producer<byte[], byte[]>> rivals = List.of(direct, forwarded);
-            while (!clients.stopping()) {
+            while (!stopping()) {
                 String topic = MixTopics.PREFIX + name + "." + created++;
                 if (fill(rivals, topic, FIRST_ROUND_END) && delete(topic)) {
-                    MixTopics.create(clients.admin(), MixTopics.topic(topic, Optional.of(1)));
+                    MixTopics.create(admin, MixTopics.topic(topic, Optional.of(1)));
                     fill(rivals, topic, SECOND_ROUND_END);
                 }
             }
@@ -66,7 +57,7 @@ final class ConditionalAppends implements Workload {
     /** Races for each offset below {@code end}. Returns whether an append at the last one was acknowledged. */
     private boolean fill(List<Producer<byte[], byte[]>> rivals, String topic, int end) throws InterruptedException {
         long next = 0;
-        for (int race = 0; race < MAX_RACES && next < end && !clients.stopping(); race++) {
+        for (int race = 0; race < MAX_RACES && next < end && !stopping(); race++) {
             Thread.sleep(10 + random.nextInt(400));
             int first = random.nextInt(2);
             CompletableFuture<Result> one = append(rivals.get(first), topic, next);
@@ -85,7 +76,7 @@ final class ConditionalAppends implements Workload {
     }
 
     private CompletableFuture<Result> append(Producer<byte[], byte[]> producer, String topic, long end) {
-        RecordWrite write = new RecordWrite(clients, name, topic, 0).with("if-end", end);
+        RecordWrite write = write(topic, 0).with("if-end", end);
         return producer.sendIfEndIs(end, new ProducerRecord<>(topic, 0, null, write.payload()))
                 .handle((metadata, error) -> {
                     if (error == null) {
@@ -99,36 +90,32 @@ final class ConditionalAppends implements Workload {
                         }
                     }
                     write.complete(Outcome.INFO, -1);
-                    clients.error(name, error);
+                    history.error(name, error);
                     return new Result(false, -1);
                 });
     }
 
     private boolean delete(String topic) throws InterruptedException {
-        long startMs = clients.history().nowMs();
+        long startMs = history.nowMs();
         Outcome outcome = Outcome.INFO;
         try {
-            Uuid id = clients.admin()
-                    .describeTopics(List.of(topic))
+            Uuid id = admin.describeTopics(List.of(topic))
                     .allTopicNames()
                     .get()
                     .get(topic)
                     .topicId();
-            clients.admin()
-                    .deleteTopics(TopicCollection.ofTopicIds(List.of(id)))
-                    .all()
-                    .get();
+            admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all().get();
             outcome = Outcome.OK;
         } catch (ExecutionException e) {
-            clients.error(name, e.getCause());
+            history.error(name, e.getCause());
         }
         Map<String, Object> fields = Map.of("s", startMs, "topic", topic, "r", outcome.text());
-        clients.history().add(new Op.Event(clients.history().nowMs(), name, "delete-topic", fields));
+        history.event(name, "delete-topic", fields);
         return outcome == Outcome.OK;
     }
 
-    private Producer<byte[], byte[]> producer(MixClients.Route route) {
-        return Producer.builder(clients.bootstrap(route), Serializer.bytes(), Serializer.bytes())
+    private Producer<byte[], byte[]> producer(Clients route) {
+        return Producer.builder(route.brokers().bootstrap(), Serializer.bytes(), Serializer.bytes())
                 .client(client -> client.clientId(name)
                         .autoCreateTopics(true)
                         .requestTimeout(Duration.ofSeconds(8))

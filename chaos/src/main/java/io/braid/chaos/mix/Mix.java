@@ -1,11 +1,12 @@
 package io.braid.chaos.mix;
 
-import static io.braid.chaos.mix.MixClients.Route.DIRECT;
-import static io.braid.chaos.mix.MixClients.Route.GATEWAY;
-
 import io.braid.chaos.history.HistoryFile;
-import io.braid.chaos.history.Op;
+import io.braid.chaos.history.Value;
+import io.braid.chaos.load.Clients;
+import io.braid.chaos.load.Workload;
+import io.braid.chaos.mix.MixWorkload.Route;
 import io.braid.chaos.mix.SeekingReader.Style;
+import io.braid.perf.measure.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,9 +15,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.common.KafkaException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
 
-/** Runs the workloads of the feature mix. A new feature adds its {@link Workload} to {@link #workloads}. Used by one thread. */
+/** Runs the workloads of the feature mix. A new feature adds its {@link MixWorkload} to {@link #workloads}. Used by one thread. */
 public final class Mix implements AutoCloseable {
     /** Prefix of the topics that are created and deleted throughout a run. */
     public static final String TRANSIENT_PREFIX = MixTopics.PREFIX;
@@ -48,46 +50,51 @@ public final class Mix implements AutoCloseable {
     private static final String COMMITTED = "read_committed";
     private static final String UNCOMMITTED = "read_uncommitted";
 
-    private final MixClients clients;
+    /** Distinguishes the values of the mix from the other values in a history. */
+    private static final int PRODUCER_NUMBER = 61_000;
+
+    /** A producer re-creates the deleted topics whose metadata it still requests. */
+    private static final Map<String, Object> PRODUCER_SETTINGS = Map.of("metadata.max.idle.ms", 5_000);
+
+    private final Route direct;
+    private final Route gateway;
     private final List<QueueGroup> queues;
-    private final List<Workload> running = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
+    private List<MixWorkload> running = List.of();
     private int viewPartitions;
 
-    /**
-     * Creates no topics yet.
-     *
-     * @param direct the bootstrap addresses for half of the clients
-     * @param gateways the bootstrap addresses for the other half
-     */
-    public Mix(String direct, String gateways, HistoryFile history) {
-        this.clients = new MixClients(direct, gateways, history);
+    /** Creates no topics yet. Half of the clients connect to the gateways. */
+    public Mix(Brokers brokers, Brokers gateways, HistoryFile history, long seed) {
+        Clients clients = new Clients(brokers, history, PRODUCER_SETTINGS);
+        Admin admin = Admin.create(
+                clients.settings("mix-admin", Map.of("request.timeout.ms", 5_000, "default.api.timeout.ms", 10_000)));
+        AtomicInteger sequence = new AtomicInteger();
+        direct = new Route(
+                clients, admin, () -> Value.of(PRODUCER_NUMBER, sequence.getAndIncrement()), new Random(seed));
+        gateway = new Route(new Clients(gateways, history, PRODUCER_SETTINGS), admin, direct.values(), direct.seeds());
         List<String> topics = List.of(MixTopics.JOBS, MixTopics.KEPT_LOG, MixTopics.EXPIRING_LOG);
         this.queues = List.of(
-                new QueueGroup(clients, "topic-queue", topics, topics),
-                new QueueGroup(clients, "view-queue", List.of(MixTopics.ALL_VIEW), List.of(MixTopics.PREFIX)));
+                new QueueGroup(direct, "topic-queue", topics, topics),
+                new QueueGroup(direct, "view-queue", List.of(MixTopics.ALL_VIEW), List.of(MixTopics.PREFIX)));
     }
 
-    private List<Workload> workloads(Random seeds, boolean transactions, boolean delaysIgnored) {
-        List<Workload> all = new ArrayList<>();
+    private List<MixWorkload> workloads(boolean transactions, boolean delaysIgnored) {
+        List<MixWorkload> all = new ArrayList<>();
         if (transactions) {
-            all.add(new Transactions(clients, "txn-1", DIRECT, new Random(seeds.nextLong())));
-            all.add(new Transactions(clients, "txn-2", GATEWAY, new Random(seeds.nextLong())));
+            all.add(new Transactions(direct, "txn-1"));
+            all.add(new Transactions(gateway, "txn-2"));
         }
-        all.add(new NewTopics(clients, "orders", DIRECT, new Random(seeds.nextLong())));
-        all.add(new ConditionalAppends(clients, "ledger", new Random(seeds.nextLong())));
-        List<Style> readers = List.of(
-                new Style(MixTopics.ALL_VIEW, COMMITTED, GATEWAY, 16_000, 4_000),
-                new Style(MixTopics.ALL_VIEW, UNCOMMITTED, DIRECT, RecordWrite.LARGE_BYTES, 4_000),
-                new Style(MixTopics.EXPIRING_VIEW, COMMITTED, DIRECT, 16_000, 20),
-                new Style(MixTopics.TABLE, COMMITTED, GATEWAY, 4_000, 2_000));
-        for (int i = 0; i < readers.size(); i++) {
-            all.add(new SeekingReader(clients, "seeker-" + (i + 1), readers.get(i), new Random(seeds.nextLong())));
-        }
-        all.add(new Jobs(clients, new Random(seeds.nextLong()), delaysIgnored));
+        all.addAll(List.of(
+                new NewTopics(direct, "orders"),
+                new ConditionalAppends(direct, "ledger", gateway),
+                new SeekingReader(gateway, "seeker-1", new Style(MixTopics.ALL_VIEW, COMMITTED, 16_000, 4_000)),
+                new SeekingReader(
+                        direct, "seeker-2", new Style(MixTopics.ALL_VIEW, UNCOMMITTED, RecordWrite.LARGE_BYTES, 4_000)),
+                new SeekingReader(direct, "seeker-3", new Style(MixTopics.EXPIRING_VIEW, COMMITTED, 16_000, 20)),
+                new SeekingReader(gateway, "seeker-4", new Style(MixTopics.TABLE, COMMITTED, 4_000, 2_000)),
+                new Jobs(direct, "jobs", delaysIgnored)));
         for (QueueGroup group : queues) {
-            all.add(new QueueWorker(clients, group, DIRECT, new Random(seeds.nextLong())));
-            all.add(new QueueWorker(clients, group, GATEWAY, new Random(seeds.nextLong())));
+            all.add(new QueueWorker(direct, group.name + "-direct", group));
+            all.add(new QueueWorker(gateway, group.name + "-gateway", group));
         }
         return all;
     }
@@ -97,57 +104,36 @@ public final class Mix implements AutoCloseable {
      *
      * @param queueSettings overrides the settings of the share groups
      */
-    public void start(long seed, boolean transactions, Map<String, String> queueSettings) throws InterruptedException {
+    public void start(boolean transactions, Map<String, String> queueSettings) throws InterruptedException {
         for (QueueGroup group : queues) {
             group.create(queueSettings); // A leader that knows the topics then also knows these settings.
         }
-        MixTopics.create(clients.admin());
-        viewPartitions = MixTopics.partitionCount(clients.admin(), MixTopics.ALL_VIEW);
+        MixTopics.create(direct.admin());
+        viewPartitions = MixTopics.partitionCount(direct.admin(), MixTopics.ALL_VIEW);
         boolean delaysIgnored = "false".equals(queueSettings.get("share.delay.enable"));
-        for (Workload workload : workloads(new Random(seed), transactions, delaysIgnored)) {
-            Thread thread = new Thread(() -> keepRunning(workload), "chaos-" + workload.name());
-            thread.setDaemon(true);
-            thread.start();
-            running.add(workload);
-            threads.add(thread);
-        }
-    }
-
-    private void keepRunning(Workload workload) {
-        try {
-            while (!clients.stopping()) {
-                try {
-                    workload.run();
-                } catch (KafkaException | IllegalStateException e) {
-                    // A transactional producer reports some of its failures as an illegal state.
-                    clients.error(workload.name(), e);
-                    Thread.sleep(200);
-                }
-            }
-        } catch (InterruptedException | RuntimeException | Error e) {
-            clients.history().note(Op.Note.Kind.STUCK, workload.name(), "the workload failed: " + e);
-        }
+        running = workloads(transactions, delaysIgnored);
+        running.forEach(Workload::start);
     }
 
     /** Asks the workloads to stop after their current operations. */
     public void stop() {
-        clients.stop();
+        running.forEach(Workload::stop);
     }
 
     /** Waits for the workloads, then reads everything once more. Call it after all faults are healed. */
     public void readAll(Duration timeout) throws InterruptedException {
         stop();
-        for (Thread thread : threads) {
-            thread.join(timeout.toMillis());
-            if (thread.isAlive()) {
-                clients.history().note(Op.Note.Kind.STUCK, thread.getName(), "the workload did not finish");
+        for (Workload workload : running) {
+            if (!workload.join(timeout)) {
+                direct.clients().history().stuck(workload.name, "the workload did not finish");
             }
         }
-        new FinalRead(clients, viewPartitions, timeout).run(running);
+        new FinalRead(direct, viewPartitions, timeout).run(running);
     }
 
     @Override
     public void close() {
-        clients.close();
+        stop();
+        direct.admin().close(Duration.ZERO);
     }
 }

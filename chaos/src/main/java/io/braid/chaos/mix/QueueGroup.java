@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Value;
+import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Payload;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -38,7 +40,8 @@ final class QueueGroup {
     final String name;
     final List<String> topics;
     private final List<String> prefixes;
-    private final MixClients clients;
+    private final Clients clients;
+    private final Admin admin;
     private final Set<Position> confirmed = ConcurrentHashMap.newKeySet();
     /** The highest delivered offset of each key. A move can continue a key in another partition of a view. */
     private final Map<String, Long> newestOffsets = new ConcurrentHashMap<>();
@@ -46,8 +49,9 @@ final class QueueGroup {
     private volatile boolean finished;
 
     /** @param prefixes the prefixes of the topics whose records the group receives */
-    QueueGroup(MixClients clients, String name, List<String> topics, List<String> prefixes) {
-        this.clients = clients;
+    QueueGroup(MixWorkload.Route route, String name, List<String> topics, List<String> prefixes) {
+        this.clients = route.clients();
+        this.admin = route.admin();
         this.name = name;
         this.topics = topics;
         this.prefixes = prefixes;
@@ -59,7 +63,7 @@ final class QueueGroup {
 
     void create(Map<String, String> overrides) throws InterruptedException {
         MixTopics.create(
-                clients.admin(),
+                admin,
                 MixTopics.topic(deadLetterTopic(), Optional.of(2))
                         .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
         Map<String, String> settings = new HashMap<>(Map.of(
@@ -72,7 +76,7 @@ final class QueueGroup {
                 "errors.deadletterqueue.topic.name", deadLetterTopic(),
                 "errors.deadletterqueue.copy.record.enable", "true"));
         settings.putAll(overrides);
-        MixTopics.configure(clients.admin(), new ConfigResource(ConfigResource.Type.GROUP, name), settings);
+        MixTopics.configure(admin, new ConfigResource(ConfigResource.Type.GROUP, name), settings);
     }
 
     private static String orderOf(ConsumerRecord<byte[], byte[]> record) {
@@ -105,15 +109,14 @@ final class QueueGroup {
     /** Polls until the group has finished all records, then records its dead letters. */
     void finish(Runnable poll) throws InterruptedException, ExecutionException {
         long deadlineMs = clients.history().nowMs() + FINAL_READ_MS;
-        KafkaConsumer<byte[], byte[]> reader =
-                clients.consumer(name, MixClients.Route.DIRECT, Map.of("auto.offset.reset", "earliest"));
+        KafkaConsumer<byte[], byte[]> reader = clients.consumer(name, Map.of("auto.offset.reset", "earliest"));
         try {
             Map<TopicPartition, Long> unfinished = ends(reader, topics);
             while (!unfinished.isEmpty()) {
                 checkDeadline(deadlineMs, unfinished);
                 poll.run();
-                Map<TopicPartition, SharePartitionOffsetInfo> starts = clients.admin()
-                        .listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()))
+                Map<TopicPartition, SharePartitionOffsetInfo> starts = admin.listShareGroupOffsets(
+                                Map.of(name, new ListShareGroupOffsetsSpec()))
                         .partitionsToOffsetInfo(name)
                         .get();
                 unfinished
@@ -146,11 +149,10 @@ final class QueueGroup {
             unread.entrySet().removeIf(end -> reader.position(end.getKey()) >= end.getValue());
         }
         clients.history()
-                .add(new Op.Event(
-                        clients.history().nowMs(),
+                .event(
                         name,
                         "dead-letters",
-                        Map.of("group", name, "prefixes", prefixes, "rejected", rejected, "exhausted", exhausted)));
+                        Map.of("group", name, "prefixes", prefixes, "rejected", rejected, "exhausted", exhausted));
     }
 
     /** Returns a record's unique value, or reports that the record is corrupt. */

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A share consumer that accepts, releases and rejects records, outlasts its locks, and stops while it holds records.
@@ -21,11 +21,10 @@ import org.apache.kafka.common.TopicIdPartition;
  * <p>A late response or a deposed leader can deliver a finished record, so such a delivery proves nothing. The worker therefore
  * rejects every record that should be finished. That creates a dead letter only if the current leader still offers the record.
  */
-final class QueueWorker implements Workload {
+final class QueueWorker extends MixWorkload {
     /** Every worker always rejects, or always releases, one value in this many. */
     private static final int POISON_INTERVAL = 29;
 
-    private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     /** A worker's decision for a record. The names appear in the history. */
@@ -43,21 +42,11 @@ final class QueueWorker implements Workload {
         }
     }
 
-    private final MixClients clients;
     private final QueueGroup group;
-    private final MixClients.Route route;
-    private final Random random;
 
-    QueueWorker(MixClients clients, QueueGroup group, MixClients.Route route, Random random) {
-        this.clients = clients;
+    QueueWorker(Route route, String name, QueueGroup group) {
+        super(route, name);
         this.group = group;
-        this.route = route;
-        this.random = random;
-    }
-
-    @Override
-    public String name() {
-        return group.name + "-" + text(route);
     }
 
     /** Returns early to simulate a crash. The mix then starts another consumer. */
@@ -65,9 +54,9 @@ final class QueueWorker implements Workload {
     public void run() throws InterruptedException {
         KafkaShareConsumer<byte[], byte[]> consumer = subscribe();
         try {
-            while (!clients.stopping()) {
+            while (!stopping()) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-                long receivedMs = clients.history().nowMs();
+                long receivedMs = history.nowMs();
                 if (!records.isEmpty()) {
                     if (random.nextInt(80) == 0) {
                         return;
@@ -77,7 +66,7 @@ final class QueueWorker implements Workload {
                 }
             }
         } finally {
-            consumer.close(Duration.ofSeconds(clients.stopping() ? 3 : 0));
+            consumer.close(Duration.ofSeconds(stopping() ? 3 : 0));
         }
     }
 
@@ -88,18 +77,16 @@ final class QueueWorker implements Workload {
         }
         KafkaShareConsumer<byte[], byte[]> consumer = subscribe();
         try {
-            group.finish(() ->
-                    process(consumer, consumer.poll(POLL), clients.history().nowMs()));
+            group.finish(() -> process(consumer, consumer.poll(POLL), history.nowMs()));
         } finally {
             consumer.close(Duration.ZERO);
         }
     }
 
     private KafkaShareConsumer<byte[], byte[]> subscribe() {
-        boolean limited = !clients.stopping() && random.nextInt(3) == 0;
-        KafkaShareConsumer<byte[], byte[]> consumer = clients.shareConsumer(
-                name(),
-                route,
+        boolean limited = !stopping() && random.nextInt(3) == 0;
+        Map<String, Object> settings = clients.settings(
+                name,
                 Map.of(
                         "group.id",
                         group.name,
@@ -111,6 +98,7 @@ final class QueueWorker implements Workload {
                         limited ? 20 : 500,
                         "fetch.max.wait.ms",
                         200));
+        var consumer = new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         consumer.subscribe(group.topics);
         return consumer;
     }
@@ -121,25 +109,24 @@ final class QueueWorker implements Workload {
             return;
         }
         records.forEach(group::onDelivered);
-        List<String> values = new ArrayList<>();
+        List<String> delivered = new ArrayList<>();
         List<String> actions = new ArrayList<>();
         List<ConsumerRecord<byte[], byte[]>> accepted = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             long value = group.valueOf(record).orElse(0);
             Action action = decide(record, value);
             consumer.acknowledge(record, action.type);
-            values.add(Value.text(value));
+            delivered.add(Value.text(value));
             actions.add(text(action));
             if (action == Action.ACCEPT) {
                 accepted.add(record);
             }
         }
-        clients.history()
-                .add(new Op.Event(
-                        receivedMs, name(), "deliver", Map.of("group", group.name, "v", values, "actions", actions)));
+        history.add(new Op.Event(
+                receivedMs, name, "deliver", Map.of("group", group.name, "v", delivered, "actions", actions)));
         consumer.commitSync(COMMIT_TIMEOUT)
                 .forEach((partition, error) -> error.ifPresentOrElse(
-                        reason -> clients.error(name(), reason), () -> onConfirmed(partition, accepted)));
+                        reason -> history.error(name, reason), () -> onConfirmed(partition, accepted)));
     }
 
     private void onConfirmed(TopicIdPartition partition, List<ConsumerRecord<byte[], byte[]>> accepted) {
@@ -160,7 +147,7 @@ final class QueueWorker implements Workload {
             return Action.REJECT_PASSED;
         }
         boolean fails = value % POISON_INTERVAL == 1 || random.nextInt(10) == 0;
-        return fails && !clients.stopping() ? Action.RELEASE : Action.ACCEPT;
+        return fails && !stopping() ? Action.RELEASE : Action.ACCEPT;
     }
 
     private static String text(Enum<?> constant) {

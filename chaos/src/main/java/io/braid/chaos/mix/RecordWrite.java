@@ -1,7 +1,6 @@
 package io.braid.chaos.mix;
 
 import io.braid.chaos.history.HistoryFile;
-import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import io.braid.chaos.load.Payload;
@@ -36,12 +35,12 @@ final class RecordWrite {
     private boolean tombstone;
     private long delayMs;
 
-    RecordWrite(MixClients clients, String process, String topic, int partition) {
-        this.history = clients.history();
+    RecordWrite(HistoryFile history, String process, String topic, int partition, long value) {
+        this.history = history;
         this.process = process;
         this.topic = topic;
         this.partition = partition;
-        this.value = clients.nextValue();
+        this.value = value;
         fields.putAll(Map.of("s", history.nowMs(), "topic", topic, "k", partition, "v", Value.text(value)));
         if (topic.startsWith(MixTopics.EXPIRING)) {
             fields.put("kept-ms", MixTopics.KEPT_MS);
@@ -105,7 +104,7 @@ final class RecordWrite {
     synchronized void complete(Outcome outcome, long offset) {
         if (!done.isDone()) {
             with("r", outcome.text()).with("o", offset);
-            history.add(new Op.Event(history.nowMs(), process, "write", fields));
+            history.event(process, "write", fields);
             done.complete(outcome);
         }
     }

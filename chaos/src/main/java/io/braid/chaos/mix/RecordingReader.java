@@ -3,6 +3,7 @@ package io.braid.chaos.mix;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Value;
+import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Payload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,11 +34,11 @@ final class RecordingReader implements AutoCloseable {
     private final Map<TopicPartition, Long> positions = new HashMap<>();
 
     /** @param settings the consumer configuration, which must include {@code isolation.level} */
-    RecordingReader(MixClients clients, String process, MixClients.Route route, Map<String, Object> settings) {
+    RecordingReader(Clients clients, String process, Map<String, Object> settings) {
         this.history = clients.history();
         this.process = process;
         this.isolation = settings.get("isolation.level").toString();
-        this.consumer = clients.consumer(process, route, settings);
+        this.consumer = clients.consumer(process, settings);
     }
 
     /** Assigns all partitions of the source and seeks to offset 0. */

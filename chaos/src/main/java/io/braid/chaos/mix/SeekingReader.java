@@ -1,16 +1,14 @@
 package io.braid.chaos.mix;
 
-import io.braid.chaos.history.Op;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Tails a view or topic, then seeks back in all partitions, polls a few times and resumes tailing. The checker relies
  * on it never seeking beyond the offsets that it has read.
  */
-final class SeekingReader implements Workload {
+final class SeekingReader extends MixWorkload {
 
     /**
      * Parameters of a reader.
@@ -18,24 +16,14 @@ final class SeekingReader implements Workload {
      * @param fetchBytes the size limit of a fetch response
      * @param followMs the longest time between two backward seeks
      */
-    record Style(String source, String isolation, MixClients.Route route, int fetchBytes, int followMs) {}
+    record Style(String source, String isolation, int fetchBytes, int followMs) {}
 
-    private final MixClients clients;
-    private final String name;
     private final Style style;
-    private final Random random;
     private final Map<TopicPartition, Long> furthest = new HashMap<>();
 
-    SeekingReader(MixClients clients, String name, Style style, Random random) {
-        this.clients = clients;
-        this.name = name;
+    SeekingReader(Route route, String name, Style style) {
+        super(route, name);
         this.style = style;
-        this.random = random;
-    }
-
-    @Override
-    public String name() {
-        return name;
     }
 
     @Override
@@ -45,9 +33,9 @@ final class SeekingReader implements Workload {
                 "fetch.max.bytes", style.fetchBytes(),
                 "max.partition.fetch.bytes", Math.min(style.fetchBytes(), 4_000),
                 "fetch.max.wait.ms", Math.min(style.followMs(), 200));
-        try (RecordingReader reader = new RecordingReader(clients, name, style.route(), settings)) {
+        try (RecordingReader reader = new RecordingReader(clients, name, settings)) {
             reader.assign(style.source());
-            while (!clients.stopping()) {
+            while (!stopping()) {
                 follow(reader);
                 reread(reader);
             }
@@ -56,8 +44,8 @@ final class SeekingReader implements Workload {
 
     private void follow(RecordingReader reader) {
         reader.positions().keySet().forEach(partition -> reader.seek(partition, furthest.getOrDefault(partition, 0L)));
-        long untilMs = clients.history().nowMs() + random.nextInt(style.followMs());
-        while (clients.history().nowMs() < untilMs && !clients.stopping()) {
+        long untilMs = history.nowMs() + random.nextInt(style.followMs());
+        while (history.nowMs() < untilMs && !stopping()) {
             poll(reader);
         }
     }
@@ -68,7 +56,7 @@ final class SeekingReader implements Workload {
         reader.positions()
                 .forEach(
                         (partition, position) -> reader.seek(partition, fromStart ? 0 : random.nextLong(position + 1)));
-        clients.history().add(new Op.Event(clients.history().nowMs(), name, "seek", Map.of()));
+        history.event(name, "seek", Map.of());
         for (int polls = 1 + random.nextInt(4); polls > 0; polls--) {
             poll(reader);
         }

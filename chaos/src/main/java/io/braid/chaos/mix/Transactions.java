@@ -1,8 +1,8 @@
 package io.braid.chaos.mix;
 
-import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
+import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.TransactionWriter;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,10 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -28,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
  * empty topics that are about to be deleted. The producer is idle most of the time, so a fault usually hits the first
  * batches of a transaction, which wait for the coordinator.
  */
-final class Transactions implements Workload {
+final class Transactions extends MixWorkload {
     private static final int KEYS = 12;
     /** The number of rarely written topics. With this many, a topic is often deleted between two writes. */
     private static final int RARE_TOPICS = 40;
@@ -42,31 +39,18 @@ final class Transactions implements Workload {
 
     private record EmptyTopic(String name, long createdMs) {}
 
-    private final MixClients clients;
-    private final String name;
-    private final MixClients.Route route;
-    private final Random random;
     private final Deque<EmptyTopic> emptyTopics = new ArrayDeque<>();
     private int created;
     private long offset = OFFSET_PARTITIONS;
 
-    Transactions(MixClients clients, String name, MixClients.Route route, Random random) {
-        this.clients = clients;
-        this.name = name;
-        this.route = route;
-        this.random = random;
-    }
-
-    @Override
-    public String name() {
-        return name;
+    Transactions(Route route, String name) {
+        super(route, name);
     }
 
     @Override
     public void run() throws InterruptedException {
         KafkaProducer<byte[], byte[]> producer = clients.producer(
                 name,
-                route,
                 Map.of(
                         "transactional.id", name,
                         "transaction.timeout.ms", 15_000,
@@ -75,7 +59,7 @@ final class Transactions implements Workload {
                         "retry.backoff.ms", 20));
         try {
             producer.initTransactions();
-            while (!clients.stopping()) {
+            while (!stopping()) {
                 transact(producer, chooseWrites(producer));
                 createEmptyTopics();
                 Thread.sleep(200 + random.nextInt(600));
@@ -95,9 +79,8 @@ final class Transactions implements Workload {
         writes.add(write(producer, MixTopics.EXPIRING + random.nextInt(RARE_TOPICS)));
         int key = random.nextInt(KEYS);
         int partitions = producer.partitionsFor(MixTopics.TABLE).size();
-        writes.add(new RecordWrite(clients, name, MixTopics.TABLE, key % partitions)
-                .keyed(name + "/" + key, random.nextInt(4) == 0));
-        long dueMs = clients.history().nowMs() - MixTopics.EMPTY_RETENTION_MS + 600 - random.nextInt(1_200);
+        writes.add(write(MixTopics.TABLE, key % partitions).keyed(name + "/" + key, random.nextInt(4) == 0));
+        long dueMs = history.nowMs() - MixTopics.EMPTY_RETENTION_MS + 600 - random.nextInt(1_200);
         while (!emptyTopics.isEmpty() && emptyTopics.peek().createdMs() <= dueMs) {
             writes.add(write(producer, emptyTopics.remove().name()));
         }
@@ -105,15 +88,11 @@ final class Transactions implements Workload {
     }
 
     private RecordWrite write(KafkaProducer<byte[], byte[]> producer, String topic) {
-        return new RecordWrite(
-                clients,
-                name,
-                topic,
-                random.nextInt(producer.partitionsFor(topic).size()));
+        return write(topic, random.nextInt(producer.partitionsFor(topic).size()));
     }
 
     private void transact(KafkaProducer<byte[], byte[]> producer, List<RecordWrite> writes) {
-        String id = Value.text(clients.nextValue());
+        String id = Value.text(values.getAsLong());
         Outcome outcome = Outcome.FAIL; // Only a commit request can commit the transaction.
         long commitMs = -1;
         offset++;
@@ -131,14 +110,14 @@ final class Transactions implements Workload {
                 producer.abortTransaction();
             } else {
                 outcome = Outcome.INFO;
-                commitMs = clients.history().nowMs();
+                commitMs = history.nowMs();
                 TransactionWriter.commit(producer);
                 outcome = Outcome.OK;
             }
         } finally {
             Map<String, Object> fields = new HashMap<>(Map.of("group", name, "k", partitions, "o", offset));
             fields.putAll(Map.of("transaction", id, "s", commitMs, "r", outcome.text()));
-            clients.history().add(new Op.Event(clients.history().nowMs(), name, "transaction", fields));
+            history.event(name, "transaction", fields);
         }
     }
 
@@ -156,13 +135,10 @@ final class Transactions implements Workload {
      */
     @Override
     public void readFinalState() {
-        Set<TopicPartition> all = IntStream.range(0, MixTopics.INPUT_PARTITIONS)
-                .mapToObj(partition -> new TopicPartition(MixTopics.INPUT, partition))
-                .collect(Collectors.toSet());
+        Set<TopicPartition> all = Set.copyOf(Clients.partitions(MixTopics.INPUT, MixTopics.INPUT_PARTITIONS));
         List<Long> partitions = new ArrayList<>();
         List<Long> offsets = new ArrayList<>();
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                clients.consumer(name, route, Map.of("group.id", name, "enable.auto.commit", false))) {
+        try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(name, Map.of("group.id", name))) {
             consumer.committed(all).forEach((partition, committed) -> {
                 if (committed != null) {
                     partitions.add((long) partition.partition());
@@ -171,18 +147,16 @@ final class Transactions implements Workload {
             });
         }
         Map<String, Object> fields = Map.of("group", name, "k", partitions, "o", offsets);
-        clients.history().add(new Op.Event(clients.history().nowMs(), name, "group-offsets", fields));
+        history.event(name, "group-offsets", fields);
     }
 
     /** Requests two new topics without waiting. If the request fails, the producer creates them later. */
     private void createEmptyTopics() {
         List<String> names = List.of(nextTopic(), nextTopic());
-        clients.admin()
-                .createTopics(names.stream()
-                        .map(topic -> MixTopics.topic(topic, Optional.of(1)))
-                        .toList());
-        names.forEach(
-                topic -> emptyTopics.add(new EmptyTopic(topic, clients.history().nowMs())));
+        admin.createTopics(names.stream()
+                .map(topic -> MixTopics.topic(topic, Optional.of(1)))
+                .toList());
+        names.forEach(topic -> emptyTopics.add(new EmptyTopic(topic, history.nowMs())));
     }
 
     private String nextTopic() {

@@ -21,6 +21,10 @@ public abstract class PerfCommand implements Callable<Integer> {
         }
     }
 
+    protected final void rejectIf(boolean condition, String message) {
+        require(!condition, message);
+    }
+
     protected final void print(ResultLine line) {
         line.print(out());
     }

@@ -183,6 +183,7 @@ public class LocalCluster implements NodeCluster {
     }
 
     /** Describes the nodes that exited unexpectedly, reporting each exit once. Any thread may call this. */
+    @Override
     public List<String> unexpectedExits() {
         return nodes.entrySet().stream()
                 .filter(node -> node.getValue().exitedUnexpectedly())

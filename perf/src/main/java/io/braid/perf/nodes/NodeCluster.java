@@ -3,6 +3,7 @@ package io.braid.perf.nodes;
 import io.braid.perf.measure.Brokers;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /** A cluster with node ids 1 to {@link #size}. Used by one thread. */
 public interface NodeCluster extends AutoCloseable {
@@ -19,6 +20,11 @@ public interface NodeCluster extends AutoCloseable {
 
     /** Starts all nodes and waits until they are ready. */
     void start() throws IOException, InterruptedException;
+
+    /** Describes the nodes that are known to have exited unexpectedly since the previous call. */
+    default List<String> unexpectedExits() {
+        return List.of();
+    }
 
     /** Sends SIGTERM and waits for the process to exit. Kills it if the shutdown times out. */
     void stop(int node) throws IOException, InterruptedException;

@@ -1,4 +1,4 @@
-package io.braid.chaos.load;
+package io.braid.chaos.history;
 
 import java.util.Locale;
 
