@@ -11,6 +11,7 @@ import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.SendFailures;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.LocalCluster;
@@ -22,8 +23,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Option;
 
 /** Starts three nodes and writes a steady load while a scenario observes them. Owned by one thread. */
@@ -45,7 +44,7 @@ abstract class BalanceScenario extends PerfCommand {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    private final AtomicLong failedSends = new AtomicLong();
+    private final SendFailures failedSends = new SendFailures();
     private LoadProducer producer;
     LocalCluster cluster;
 
@@ -72,8 +71,8 @@ abstract class BalanceScenario extends PerfCommand {
                 good = measure(line);
             }
         }
-        good &= failedSends.get() == 0;
-        print(line.put("failedSends", failedSends.get()).put("good", good));
+        good &= failedSends.count() == 0;
+        print(line.put("failedSends", failedSends.count()).put("good", good));
         if (good) {
             Directories.remove(directory);
         }
@@ -87,14 +86,12 @@ abstract class BalanceScenario extends PerfCommand {
     /** Creates a topic with three replicas, and returns its name. */
     final String create(String prefix, int partitions) throws Exception {
         LoadTopics topics = new LoadTopics(prefix, partitions, partitions, NODES);
-        try (Admin admin = Admin.create(brokers().forKafka())) {
-            topics.create(admin);
-        }
+        topics.create(brokers());
         return topics.topic(0);
     }
 
     final void send(String topic, int partition, byte[] value) {
-        producer.send(topic, partition, value, (offset, failure) -> failedSends.addAndGet(failure == null ? 0 : 1));
+        producer.send(topic, partition, value, failedSends);
     }
 
     final void flush() {

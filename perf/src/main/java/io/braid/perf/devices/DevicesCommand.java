@@ -1,5 +1,6 @@
 package io.braid.perf.devices;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.LatencyRecorder;
@@ -16,8 +17,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,7 +65,7 @@ public final class DevicesCommand extends PerfCommand {
     private int warmUpSeconds = 30;
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    public Integer call() throws IOException, InterruptedException {
         require(connections >= 2, "--connections must be at least 2, but is " + connections);
         require(
                 size >= RecordValues.MIN_BYTES && size <= MAX_SIZE,
@@ -76,7 +76,7 @@ public final class DevicesCommand extends PerfCommand {
         Optional<SslContext> tls = tls(brokers);
         LoadTopics topics = new LoadTopics(
                 "perf-devices-" + Long.toString(System.nanoTime(), 36), partitions, partitions, replicas);
-        try (Admin admin = Admin.create(brokers.forKafka())) {
+        try (Admin admin = brokers.admin()) {
             ResultLine line = cluster.line(spec.name(), admin)
                     .put("client", "devices")
                     .put("connections", connections)
@@ -111,16 +111,13 @@ public final class DevicesCommand extends PerfCommand {
         return tls;
     }
 
-    private List<Devices.Target> targets(Admin admin, LoadTopics topics)
-            throws InterruptedException, ExecutionException, TimeoutException {
+    private List<Devices.Target> targets(Admin admin, LoadTopics topics) {
         PartitionReadiness.await(cluster.brokers(), topics);
         String topic = topics.topic(0);
         byte[] value = new RecordValues(size).next(0, 0);
-        return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
-                .map(info -> new Devices.Target(
-                        new InetSocketAddress(
-                                info.leader().host(), info.leader().port()),
-                        DeviceRequests.produce(topic, info.partition(), value)))
+        List<InetSocketAddress> leaders = AdminCalls.leaders(admin, topic);
+        return IntStream.range(0, partitions)
+                .mapToObj(i -> new Devices.Target(leaders.get(i), DeviceRequests.produce(topic, i, value)))
                 .toList();
     }
 
@@ -146,7 +143,7 @@ public final class DevicesCommand extends PerfCommand {
         LatencyRecorder latencies = devices.send((long) connections * seconds, connections);
         UsageWindow.Usage usage = window.stop();
         long records = latencies.count();
-        line.put("records", records).put("seconds", usage.seconds()).put("recordsPerS", records / usage.seconds());
+        line.putRate(records, usage.seconds());
         latencies.putInto(line, "");
         usage.putInto(line, records, records * size);
         line.putAll(ProcessStats.processes(cluster.pids()));

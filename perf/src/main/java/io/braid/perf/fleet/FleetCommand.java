@@ -178,7 +178,7 @@ public final class FleetCommand extends PerfCommand {
     private boolean runOnRunningCluster(List<Scenario> cluster, int size) throws Exception {
         Brokers brokers = security.brokers(bootstrap.orElseThrow());
         boolean kafka;
-        try (Admin admin = Admin.create(brokers.forKafka())) {
+        try (Admin admin = brokers.admin()) {
             kafka = BrokerName.of(admin, brokers).equals("kafka");
         }
         String prefix = "fleet-" + Long.toString(System.currentTimeMillis(), 36);

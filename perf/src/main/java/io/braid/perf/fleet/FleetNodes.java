@@ -1,8 +1,8 @@
 package io.braid.perf.fleet;
 
-import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
@@ -12,8 +12,6 @@ import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -79,7 +77,7 @@ final class FleetNodes {
             cluster.launch(node);
         }
         for (int node = 1; node <= cluster.size(); node++) {
-            awaitReady(node);
+            cluster.requireReady(node, limit);
         }
     }
 
@@ -90,22 +88,16 @@ final class FleetNodes {
             KafkaNodes.format(kafka, node, List.of());
             return;
         }
-        List<String> command = List.of(
-                BraidNodes.command().toString(),
-                "quorum",
-                "replace",
-                Integer.toString(node),
-                "--controller",
-                cluster.controller(node == 1 ? 2 : 1));
-        await(
-                "braid quorum replace " + node + " still failed",
-                () -> Commands.run(limit, command, Map.of("BRAID_BUILD", "off")).ok());
+        String controller = cluster.controller(node == 1 ? 2 : 1);
+        List<String> words = List.of("quorum", "replace", Integer.toString(node), "--controller", controller);
+        await("braid quorum replace " + node + " still failed", () -> BraidNodes.run(limit, words)
+                .ok());
     }
 
     /** Starts a node, and waits until a sample of 2,000 partitions has all replicas in sync. */
     void rejoin(int node, LoadTopics topics) throws Exception {
         cluster.launch(node);
-        awaitReady(node);
+        cluster.requireReady(node, limit);
         var request = new DescribeTopicPartitionsRequestData().setResponsePartitionLimit(SAMPLED_PARTITIONS);
         request.setTopics(IntStream.range(
                         Math.max(0, topics.partitions() - SAMPLED_PARTITIONS) / topics.perTopic(), topics.topics())
@@ -122,19 +114,7 @@ final class FleetNodes {
         }
     }
 
-    private void awaitReady(int node) throws IOException, InterruptedException {
-        if (!cluster.awaitReady(node, limit)) {
-            throw new IOException("node " + node + " did not become ready");
-        }
-    }
-
-    private void await(String problem, Callable<Boolean> condition) throws Exception {
-        long startedNs = System.nanoTime();
-        while (!condition.call()) {
-            if (System.nanoTime() - startedNs > limit.toNanos()) {
-                throw new IOException(problem + " after " + limit.toSeconds() + " s (--limit)");
-            }
-            Thread.sleep(POLL_MS);
-        }
+    private void await(String problem, Wait.Condition<IOException> condition) throws IOException {
+        Wait.orFail(problem, limit, POLL_MS, condition);
     }
 }

@@ -8,24 +8,17 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import io.braid.perf.wire.RecordPattern;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** Runs scenarios on one cluster with one set of topics. Owned by one thread; blocks. */
 final class FleetRun implements AutoCloseable {
     private static final byte[] KEY = {'k'};
     private static final int PROBES_AFTER_RESTART = 200;
     private static final int WRITES_AFTER_RESTART = 1_000_000;
-    private static final int TOPICS_PER_ALTER = 1_000;
 
     /** The time allowed for a configuration change to reach all brokers. */
     private static final long PROPAGATION_MS = 5_000;
@@ -74,7 +67,7 @@ final class FleetRun implements AutoCloseable {
         boolean onFirstWrite = first == Scenario.TOPICS;
         if (!onFirstWrite) {
             line.put("createSeconds", steps.run("creating partitions", topics.partitions(), () -> {
-                try (Admin admin = Admin.create(target.brokers().forKafka())) {
+                try (Admin admin = target.brokers().admin()) {
                     topics.create(admin, options.configs(first), steps.progress()::set);
                 }
             }));
@@ -254,25 +247,15 @@ final class FleetRun implements AutoCloseable {
         }));
     }
 
-    private void setRetentionMs(long retentionMs) throws ExecutionException, InterruptedException {
-        var set = List.of(new AlterConfigOp(
-                new ConfigEntry("retention.ms", Long.toString(retentionMs)), AlterConfigOp.OpType.SET));
-        try (Admin admin = Admin.create(target.brokers().forKafka())) {
-            for (int from = 0; from < topics.topics(); from += TOPICS_PER_ALTER) {
-                Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-                for (int number = from; number < Math.min(topics.topics(), from + TOPICS_PER_ALTER); number++) {
-                    changes.put(new ConfigResource(ConfigResource.Type.TOPIC, topics.topic(number)), set);
-                }
-                admin.incrementalAlterConfigs(changes).all().get();
-            }
-        }
+    private void setRetentionMs(long retentionMs) {
+        topics.configure(target.brokers(), Map.of("retention.ms", Long.toString(retentionMs)));
     }
 
     /** Deletes the topics, and with them the committed offsets. */
     void deleteTopics() throws StepFailed {
         group.ifPresent(FleetGroup::close);
         steps.run("deleting the topics", 0, () -> {
-            try (Admin admin = Admin.create(target.brokers().forKafka())) {
+            try (Admin admin = target.brokers().admin()) {
                 topics.delete(admin);
             }
         });

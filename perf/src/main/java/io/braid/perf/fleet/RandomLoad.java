@@ -24,10 +24,7 @@ final class RandomLoad {
      */
     record Result(long records, double seconds, double worstP99Ms, LatencyRecorder latencies) {
         void putInto(ResultLine line) {
-            line.put("records", records)
-                    .put("seconds", seconds)
-                    .put("recordsPerS", records / seconds)
-                    .put("worstP99Ms", worstP99Ms);
+            line.putRate(records, seconds).put("worstP99Ms", worstP99Ms);
             latencies.putInto(line, "");
         }
     }

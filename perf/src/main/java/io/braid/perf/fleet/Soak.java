@@ -1,11 +1,11 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Trend;
 import io.braid.perf.measure.UsageWindow;
 import java.util.Arrays;
-import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 
 /**
@@ -39,22 +39,21 @@ final class Soak {
     /** Runs the first third, and extends it until the cluster has recovered from both faults. */
     void withFaults(ResultLine line) throws Exception {
         load.run(periodMs);
-        FutureTask<double[]> faults =
-                new FutureTask<>(() -> new double[] {fail(KILLED_NODE, false), fail(REPLACED_NODE, true)});
-        Thread thread = new Thread(faults, "faults");
-        thread.setDaemon(true);
-        thread.start();
+        double[] inSyncMs = new double[2];
+        Driver faults = new Driver().start("faults", () -> {
+            inSyncMs[0] = fail(KILLED_NODE, false);
+            inSyncMs[1] = fail(REPLACED_NODE, true);
+        });
         try {
             double maxMs = load.run((periods / 3 - 1) * periodMs).latencies().percentileMs(100);
             while (!faults.isDone()) {
                 maxMs = Math.max(maxMs, load.run(EXTENSION_MS).latencies().percentileMs(100));
             }
-            line.put("faultMaxMs", maxMs)
-                    .put("killedInSyncMs", faults.get()[0])
-                    .put("replacedInSyncMs", faults.get()[1]);
+            faults.finish();
+            line.put("faultMaxMs", maxMs).put("killedInSyncMs", inSyncMs[0]).put("replacedInSyncMs", inSyncMs[1]);
         } finally {
-            faults.cancel(true);
-            thread.join(); // Otherwise it could start a node after the cluster is closed.
+            faults.interrupt();
+            faults.close(); // Otherwise it could start a node after the cluster is closed.
         }
     }
 
@@ -95,9 +94,7 @@ final class Soak {
             log.accept("period %d of %d: heap %.0f MB, disk %.0f MB, worst p99 %.1f ms"
                     .formatted(period + 1, periods, heap[period] / 1e6, disk[period] / 1e6, p99[period]));
         }
-        line.put("records", records)
-                .put("seconds", loadSeconds)
-                .put("recordsPerS", records / loadSeconds)
+        line.putRate(records, loadSeconds)
                 .put("cpuMicrosPerRecord", cpuSeconds * 1e6 / records)
                 .put("worstP99Ms", Arrays.stream(p99).max().orElseThrow())
                 .put(

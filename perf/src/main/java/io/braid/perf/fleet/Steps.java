@@ -1,5 +1,6 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ProgressLines;
 import io.braid.perf.nodes.TimeLimit;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
@@ -20,11 +21,6 @@ public final class Steps implements AutoCloseable {
     private final PrintWriter err;
     private final String prefix;
     private final TimeLimit limit;
-
-    @FunctionalInterface
-    public interface Step {
-        void run() throws Exception;
-    }
 
     public Steps(PrintWriter err, String prefix, Duration limit, BooleanSupplier nodesDied) {
         this.err = err;
@@ -49,7 +45,7 @@ public final class Steps implements AutoCloseable {
      * @param total the expected final value of {@link #progress}
      * @return the duration in seconds
      */
-    public double run(String name, long total, Step step) throws StepFailed {
+    public double run(String name, long total, Driver.Task step) throws StepFailed {
         progress.set(0);
         log(name);
         long startedNs = System.nanoTime();
@@ -62,12 +58,9 @@ public final class Steps implements AutoCloseable {
         return (System.nanoTime() - startedNs) / 1e9;
     }
 
-    private void within(String name, Step step) throws StepFailed {
+    private void within(String name, Driver.Task step) throws StepFailed {
         try {
-            limit.within(name, () -> {
-                step.run();
-                return null;
-            });
+            limit.run(name, step);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while " + name, e);

@@ -1,19 +1,18 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Deliveries;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.wire.RecordPattern;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -43,28 +42,22 @@ final class ViewReader {
                 RECORDS_PER_POLL,
                 "allow.auto.create.topics",
                 false));
-        try (Admin admin = Admin.create(brokers.forKafka());
+        try (Admin admin = brokers.admin();
                 var consumer =
                         new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
-            NewTopic topic = new NewTopic(view, Optional.empty(), Optional.empty())
-                    .configs(Map.of("view.of", topics.prefix() + "-"));
-            int partitions =
-                    admin.createTopics(List.of(topic)).numPartitions(view).get();
+            int partitions = AdminCalls.createView(admin, view, topics.prefix() + "-");
             consumer.assign(IntStream.range(0, partitions)
                     .mapToObj(i -> new TopicPartition(view, i))
                     .toList());
-            BitSet seen = new BitSet(topics.partitions());
-            int left = topics.partitions();
-            while (left > 0) {
+            Deliveries seen = new Deliveries();
+            while (seen.count() < topics.partitions()) {
                 for (ConsumerRecord<ByteBuffer, ByteBuffer> record : consumer.poll(Duration.ofSeconds(1))) {
                     int source = RecordPattern.partitionOf(record.value());
-                    if (!pattern.matches(record.value(), source, 0) || seen.get(source)) {
+                    if (!pattern.matches(record.value(), source, 0) || !seen.add(source, Deliveries.UNTIMED)) {
                         throw new KafkaException(
                                 "the view returned a wrong or repeated record for " + topics.at(source));
                     }
-                    seen.set(source);
                     progress.incrementAndGet();
-                    left--;
                 }
             }
             admin.deleteTopics(List.of(view)).all().get();

@@ -8,17 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Pipelines the heartbeats of many members over one connection. Owned by one thread; blocks. */
-final class HeartbeatLoad implements AutoCloseable {
+final class HeartbeatLoad {
     private static final short HEARTBEAT = 1;
-    private static final short FIND = 4;
-    private static final byte GROUP = 0;
     private static final int IN_FLIGHT = 16;
     private static final long RETRY_MS = 50;
     private static final long JOIN_LIMIT_NS = TimeUnit.MINUTES.toNanos(3);
@@ -29,34 +25,10 @@ final class HeartbeatLoad implements AutoCloseable {
     private final List<HeartbeatMember> members;
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
 
-    /** Takes ownership of a connection to the broker that coordinates all the groups. */
+    /** Uses a connection to the broker that coordinates all the groups. */
     HeartbeatLoad(Connection connection, List<HeartbeatMember> members) {
         this.connection = connection;
         this.members = List.copyOf(members);
-    }
-
-    /** Waits until every group has a coordinator, which means that the offsets topic exists. */
-    void awaitCoordinators() throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + JOIN_LIMIT_NS;
-        while (!coordinated()) {
-            if (System.nanoTime() - deadlineNs >= 0) {
-                throw new IOException("the groups still have no coordinator after three minutes");
-            }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
-        }
-    }
-
-    private boolean coordinated() throws IOException {
-        connection.send(
-                ApiKeys.FIND_COORDINATOR,
-                FIND,
-                new FindCoordinatorRequestData()
-                        .setKeyType(GROUP)
-                        .setCoordinatorKeys(
-                                members.stream().map(HeartbeatMember::group).toList()));
-        var response = connection.receive(ApiKeys.FIND_COORDINATOR, FIND);
-        return new FindCoordinatorResponseData(new ByteBufferAccessor(response), FIND)
-                .coordinators().stream().allMatch(one -> one.errorCode() == Errors.NONE.code());
     }
 
     /**
@@ -123,10 +95,5 @@ final class HeartbeatLoad implements AutoCloseable {
         return one.member()
                         .onResponse(new ConsumerGroupHeartbeatResponseData(new ByteBufferAccessor(response), HEARTBEAT))
                 != Errors.NONE;
-    }
-
-    @Override
-    public void close() throws IOException {
-        connection.close();
     }
 }

@@ -1,21 +1,15 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.CoordinatorCommand;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.wire.Connection;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf groups many}: measures the cost of many groups and their heartbeats. */
@@ -23,10 +17,7 @@ import picocli.CommandLine.Option;
         name = "many",
         description = "Form many single-member KIP-848 groups on one broker, then send their heartbeats in turn."
                 + " Uses raw requests over one connection, with 16 in flight.")
-final class ManyCommand extends PerfCommand {
-
-    @Mixin
-    private BrokerOptions options;
+final class ManyCommand extends CoordinatorCommand {
 
     @Option(names = "--groups", defaultValue = "1000", description = "Number of groups (default: ${DEFAULT-VALUE}).")
     private int groups;
@@ -52,38 +43,27 @@ final class ManyCommand extends PerfCommand {
         require(
                 groups >= 1 && partitions >= 1 && seconds >= 1 && warmUpSeconds >= 0,
                 "--groups, --partitions and --seconds must be positive; the warm-up must not be negative");
-        String run = "many-" + Long.toString(System.nanoTime(), 36);
-        Map<String, Object> client = options.brokers().forKafka();
-        try (Admin admin = Admin.create(client)) {
-            ResultLine line =
-                    options.line("groups-many", admin).put("groups", groups).put("partitions", partitions);
-            admin.createTopics(List.of(new NewTopic(run, Optional.of(partitions), Optional.empty())))
-                    .all()
-                    .get(60, TimeUnit.SECONDS);
-            List<HeartbeatMember> members = IntStream.range(0, groups)
-                    .mapToObj(i -> new HeartbeatMember(run + "-" + i, run))
-                    .toList();
-            try (HeartbeatLoad load =
-                    new HeartbeatLoad(new Connection(options.address(spec), options.brokers()), members)) {
-                measure(load, line);
-            }
-            admin.deleteTopics(List.of(run)).all().get(60, TimeUnit.SECONDS);
-            print(line);
-        }
-        return 0;
+        return report(this::measure);
     }
 
-    private void measure(HeartbeatLoad load, ResultLine line) throws IOException, InterruptedException {
-        load.awaitCoordinators();
-        Optional<Long> heapBefore = options.heapAfterGc();
-        long startedNs = System.nanoTime();
-        load.join();
-        double joinSeconds = (System.nanoTime() - startedNs) / 1e9;
-        line.put("joinMs", joinSeconds * 1e3).put("joinsPerS", groups / joinSeconds);
-        Optional<Long> heapAfter = options.heapAfterGc();
-        if (heapBefore.isPresent() && heapAfter.isPresent()) {
-            line.put("heapBytesPerGroup", (double) (heapAfter.get() - heapBefore.get()) / groups);
+    private boolean measure(ResultLine line) throws Exception {
+        line.put("groups", groups).put("partitions", partitions);
+        createTopic(partitions);
+        List<HeartbeatMember> members = IntStream.range(0, groups)
+                .mapToObj(i -> new HeartbeatMember(run + "-" + i, run))
+                .toList();
+        try (Connection connection = new Connection(options.address(spec), options.brokers())) {
+            connection.awaitCoordinators(
+                    CoordinatorType.GROUP,
+                    members.stream().map(HeartbeatMember::group).toList());
+            measure(new HeartbeatLoad(connection, members), line);
+            return true;
         }
+    }
+
+    private void measure(HeartbeatLoad load, ResultLine line) throws Exception {
+        double joinSeconds = timeWithHeap(line, "heapBytesPerGroup", groups, load::join);
+        line.put("joinMs", joinSeconds * 1e3).put("joinsPerS", groups / joinSeconds);
         load.beat(TimeUnit.SECONDS.toNanos(warmUpSeconds), new LatencyRecorder());
         LatencyRecorder took = new LatencyRecorder();
         UsageWindow window = UsageWindow.start(options.pids());

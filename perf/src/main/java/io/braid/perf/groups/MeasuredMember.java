@@ -1,5 +1,6 @@
 package io.braid.perf.groups;
 
+import io.braid.perf.measure.Driver;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -8,7 +9,6 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A group member that polls and reports its assignment. It fetches no records, so that the broker does only group work.
@@ -21,30 +21,25 @@ final class MeasuredMember implements ConsumerRebalanceListener {
     private final int number;
     private final AssignmentTracker shares;
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final Thread thread;
-    private volatile boolean leaving;
-    private volatile RuntimeException failure;
+    private final Driver driver = new Driver();
 
     /** Starts the member's thread, which joins the group. */
-    MeasuredMember(int number, Map<String, Object> client, String topic, AssignmentTracker shares) {
+    MeasuredMember(int number, KafkaConsumer<byte[], byte[]> consumer, String topic, AssignmentTracker shares) {
         this.number = number;
         this.shares = shares;
-        this.consumer = new KafkaConsumer<>(client, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        this.consumer = consumer;
         shares.enter(number);
-        thread = new Thread(() -> run(topic), "member-" + number);
-        thread.start();
+        driver.start("member-" + number, () -> run(topic));
     }
 
     private void run(String topic) {
         try (consumer) {
             consumer.subscribe(List.of(topic), this);
-            while (!leaving) {
+            while (!driver.stopping()) {
                 consumer.poll(POLL);
             }
         } catch (WakeupException e) {
             // Woken up by leave().
-        } catch (RuntimeException e) {
-            failure = e;
         } finally {
             shares.leave(number);
         }
@@ -61,11 +56,6 @@ final class MeasuredMember implements ConsumerRebalanceListener {
         shares.remove(number, numbers(partitions));
     }
 
-    @Override
-    public void onPartitionsLost(Collection<TopicPartition> partitions) {
-        onPartitionsRevoked(partitions);
-    }
-
     private static List<Integer> numbers(Collection<TopicPartition> partitions) {
         return partitions.stream().map(TopicPartition::partition).toList();
     }
@@ -80,15 +70,14 @@ final class MeasuredMember implements ConsumerRebalanceListener {
                 .orElse(Double.NaN);
     }
 
-    /** Returns the exception that stopped the member, or null. */
-    RuntimeException failure() {
-        return failure;
+    /** Leaves the group and waits for the consumer to close. */
+    void leave() {
+        driver.stop();
+        consumer.wakeup();
+        driver.join(LEAVE);
     }
 
-    /** Leaves the group and waits for the consumer to close. */
-    void leave() throws InterruptedException {
-        leaving = true;
-        consumer.wakeup();
-        thread.join(LEAVE.toMillis());
+    void throwIfFailed() {
+        driver.throwIfFailed();
     }
 }

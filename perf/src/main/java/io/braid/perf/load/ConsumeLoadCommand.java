@@ -2,9 +2,6 @@ package io.braid.perf.load;
 
 import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadSession;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.measure.VerifyingReader;
@@ -12,7 +9,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf consume}: measures consumer throughput. */
@@ -25,10 +21,6 @@ import picocli.CommandLine.Option;
             "Verifies that every record arrives once and in partition order. Ignores --seconds and --rate."
         })
 public final class ConsumeLoadCommand extends LoadCommand {
-    private static final double GB = 1e9;
-
-    @Mixin
-    private ProducerOptions options;
 
     @Option(
             names = "--gb",
@@ -44,8 +36,7 @@ public final class ConsumeLoadCommand extends LoadCommand {
 
     @Override
     void validate() {
-        options.validate(spec);
-        require(gb * GB >= load().size(), "--gb must be at least one record");
+        require(gb * GB >= load.size(), "--gb must be at least one record");
     }
 
     /** Returns 1, because {@link #measure} runs all repetitions on the same topics. */
@@ -55,44 +46,30 @@ public final class ConsumeLoadCommand extends LoadCommand {
     }
 
     @Override
-    boolean measure(LoadSession session, LoadTopics topics, int rep) throws IOException {
-        long records = (long) (gb * GB / load().size());
-        Backlog.fill(options.settings(load()), topics, load().size(), records, sent -> progress(topics, "fill", sent));
-        boolean good = load().warmUpSeconds() == 0 || read(session, topics, 0, records);
-        for (int time = 1; time <= load().reps(); time++) {
-            good &= read(session, topics, time, records);
+    boolean measure(ResultLine line) throws IOException {
+        long records = (long) (gb * GB / load.size());
+        Backlog.fill(options.settings(load), topics, load.size(), records, sent -> progress("fill", sent));
+        boolean good = true;
+        for (int rep = load.warmUpSeconds() == 0 ? 1 : 0; rep <= load.reps(); rep++) {
+            good &= read(rep, records);
         }
         return good;
     }
 
-    private boolean read(LoadSession session, LoadTopics topics, int rep, long records) throws IOException {
-        ReceivedSequences check = new ReceivedSequences();
-        UsageWindow window = UsageWindow.start(load().pids());
+    /** Repetition 0 is the warm-up. */
+    private boolean read(int rep, long records) throws IOException {
+        UsageWindow window = UsageWindow.start(load.pids());
         try (LoadConsumer consumer = consumer(consumerSettings)) {
-            VerifyingReader reading = new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {});
-            progress(topics, rep == 0 ? "warm-up" : "measured", reading::received)
-                    .during(() -> {
-                        consumer.assignFromBeginning(topics.all());
-                        reading.readUntil(records);
-                    });
+            VerifyingReader reader = new VerifyingReader(consumer);
+            progress(rep == 0 ? "warm-up" : "measured", reader::received).during(() -> reader.readAll(topics, records));
             UsageWindow.Usage usage = window.stop();
-            String problem = check.problem(records);
+            ResultLine line = line(rep);
+            putResults(line, reader.received(), usage);
+            boolean good = putProblem(line, reader.problem(records));
             if (rep > 0) {
-                ResultLine line = line(session, topics, rep);
-                options.putInto(line, load());
-                putThroughput(line, check.received(), usage.seconds());
-                line.put("good", problem.isEmpty());
-                if (!problem.isEmpty()) {
-                    line.put("problem", problem);
-                }
-                usage.putInto(line, check.received(), check.received() * load().size());
-                putBrokers(line);
                 print(line);
             }
-            if (!problem.isEmpty()) {
-                log("WRONG: " + problem);
-            }
-            return problem.isEmpty();
+            return good;
         }
     }
 }

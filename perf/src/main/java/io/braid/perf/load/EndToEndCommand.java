@@ -1,16 +1,14 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
-import io.braid.perf.measure.LoadSession;
-import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.measure.VerifyingReader;
@@ -19,12 +17,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -42,13 +36,8 @@ import picocli.CommandLine.Option;
                     + " record arrives once and in partition order."
         })
 public final class EndToEndCommand extends LoadCommand {
-    private static final int DEFAULT_RATE = 1_000;
-    private static final int READY_SECONDS = 60;
     /** Each consumer needs a thread. */
     private static final int MAX_CONSUMERS = 1_000;
-
-    @Mixin
-    private ProducerOptions options;
 
     @Option(
             names = "--consumer",
@@ -64,129 +53,74 @@ public final class EndToEndCommand extends LoadCommand {
                     "Consumers that each read all records; their latencies are combined (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
+    /** A reader releases this before it closes its consumer, because closing waits for a pending fetch. */
+    private final Semaphore finished = new Semaphore(0);
+
     @Override
     void validate() {
-        load().setDefaultRate(DEFAULT_RATE);
-        options.validate(spec);
+        load.setDefaultRate(DEFAULT_RATE);
         require(consumers >= 1 && consumers <= MAX_CONSUMERS, "--consumers must be between 1 and " + MAX_CONSUMERS);
     }
 
     @Override
-    boolean measure(LoadSession session, LoadTopics topics, int rep) throws IOException, InterruptedException {
-        int rate = load().rate();
-        long warmUp = (long) rate * load().warmUpSeconds();
-        long records = (long) rate * load().seconds();
-        SendFailures failures = new SendFailures();
+    boolean measure(ResultLine line) throws IOException {
+        long warmUp = (long) load.rate() * load.warmUpSeconds();
+        long records = (long) load.rate() * load.seconds();
         LatencyRecorder toConsumer = new LatencyRecorder();
         SendLatencies times = new SendLatencies();
-        List<Reader> readers = new ArrayList<>();
-        try (LoadProducer producer = producer(options)) {
+        List<VerifyingReader> readers = new ArrayList<>();
+        Driver driver = new Driver();
+        try (LoadProducer producer = producer()) {
             for (int i = 0; i < consumers; i++) {
-                readers.add(new Reader(topics, warmUp, toConsumer));
-                readers.get(i).start(warmUp + records);
+                readers.add(startReader(driver, warmUp + records, (topic, partition, offset, value) -> {
+                    if (RecordValues.sequence(value) >= warmUp) {
+                        toConsumer.record(System.nanoTime() - RecordValues.timeNs(value));
+                    }
+                }));
             }
-            Reader reader = readers.get(0);
-            Feed feed = Feed.even(producer, topics, load().size(), failures);
-            feed.fetchMetadata();
-            FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
-            progress(topics, "warm-up", reader.reading::received)
+            Feed feed = feed(producer);
+            FixedSchedule schedule = new FixedSchedule(System.nanoTime(), load.rate());
+            progress("warm-up", readers.get(0)::received)
                     .during(() -> feed.onSchedule(schedule, 0, warmUp, new SendLatencies()));
-            UsageWindow window = UsageWindow.start(load().pids());
-            progress(topics, "measured", reader.reading::received).during(() -> {
+            UsageWindow window = UsageWindow.start(load.pids());
+            progress("measured", readers.get(0)::received).during(() -> {
                 feed.onSchedule(schedule, warmUp, records, times);
                 producer.flush();
-                readers.forEach(Reader::join);
+                finished.acquireUninterruptibly(consumers);
             });
-            UsageWindow.Usage usage = window.stop();
-            String problem = readers.stream()
-                    .map(one -> one.check.problem(warmUp + records - failures.count()))
-                    .filter(found -> !found.isEmpty())
-                    .findFirst()
-                    .orElse("");
-            ResultLine line = line(session, topics, rep).put("consumers", consumers);
-            options.putInto(line, load());
-            putThroughput(line, records, usage.seconds());
-            failures.putInto(line);
-            line.put("good", problem.isEmpty());
-            if (!problem.isEmpty()) {
-                line.put("problem", problem);
-                log("WRONG: " + problem);
-            }
-            line.put("latencyFrom", "due");
-            toConsumer.putInto(line, "");
-            times.acknowledged().putInto(line, "ack");
-            times.late().putInto(line, "late");
-            usage.putInto(line, records, records * load().size());
-            putBrokers(line);
-            print(line);
-            return problem.isEmpty() && failures.count() == 0;
+            putResults(line.put("consumers", consumers), records, window.stop());
+            driver.finish();
         } finally {
-            readers.forEach(Reader::close);
+            driver.interrupt();
         }
+        String problem = readers.stream()
+                .map(reader -> reader.problem(warmUp + records - failures.count()))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse("");
+        failures.putInto(line);
+        boolean good = putProblem(line, problem);
+        toConsumer.putInto(line.put("latencyFrom", "due"), "");
+        times.acknowledged().putInto(line, "ack");
+        times.late().putInto(line, "late");
+        print(line);
+        return good;
     }
 
-    /** A consumer on a dedicated thread. */
-    private final class Reader implements AutoCloseable {
-        private final LoadTopics topics;
-        private final LoadConsumer consumer;
-        private final ReceivedSequences check = new ReceivedSequences();
-        private final VerifyingReader reading;
-        private final CountDownLatch ready = new CountDownLatch(1);
-        private final CompletableFuture<Long> done = new CompletableFuture<>();
-        private Thread thread;
-
-        Reader(LoadTopics topics, long countFrom, LatencyRecorder toConsumer) {
-            this.topics = topics;
-            consumer = consumer(consumerSettings);
-            reading = new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {
-                if (RecordValues.sequence(value) >= countFrom) {
-                    toConsumer.record(System.nanoTime() - RecordValues.timeNs(value));
-                }
-            });
-        }
-
-        /**
-         * Starts the consumer and waits until it has read a readiness probe record, which shows that it is connected.
-         */
-        void start(long records) throws InterruptedException {
-            thread = new Thread(() -> run(records), "perf-reader");
-            thread.setDaemon(true);
-            thread.start();
-            if (!ready.await(READY_SECONDS, TimeUnit.SECONDS) && !done.isDone()) {
-                log("the consumer received no records for " + READY_SECONDS + " s");
-            }
-        }
-
-        private void run(long records) {
+    /** Starts a consumer once it has read a readiness probe record, which shows that it is connected. */
+    private VerifyingReader startReader(Driver driver, long records, LoadConsumer.RecordVisitor visitor) {
+        LoadConsumer consumer = consumer(consumerSettings);
+        VerifyingReader reader = new VerifyingReader(consumer, new ReceivedSequences(), visitor);
+        consumer.assignFromBeginning(topics.all());
+        reader.readOthers();
+        driver.start("perf-reader", () -> {
             try {
-                consumer.assignFromBeginning(topics.all());
-                reading.readOthers();
-                ready.countDown();
-                done.complete(reading.readUntil(records));
-            } catch (RuntimeException e) {
-                done.completeExceptionally(e);
+                reader.readUntil(records);
             } finally {
-                ready.countDown();
-                // Clear the interrupt that stopped the loop, so that the consumer closes gracefully.
-                Thread.interrupted();
+                finished.release();
                 consumer.close();
             }
-        }
-
-        /** Waits until the consumer has read all records or timed out. */
-        void join() {
-            try {
-                done.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : e;
-            }
-        }
-
-        @Override
-        public void close() {
-            if (!done.isDone()) {
-                thread.interrupt();
-            }
-        }
+        });
+        return reader;
     }
 }

@@ -1,15 +1,19 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.SendLatencies;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,15 +48,18 @@ public final class FloodCommand extends PerfCommand {
         LoadTopics topics = load.topicsFromArguments();
         PrintWriter out = out();
         LoadProducer producer = load.client().producer(options.settings(load).withClientId(clientId));
-        Feed.even(producer, topics, load.size(), new SendFailures()).fetchMetadata();
+        Feed feed = Feed.even(producer, topics, load.size(), new SendFailures());
+        feed.fetchMetadata();
         ClientProcess.ready(out);
         if (ClientProcess.awaitRequest()) {
-            try (Flood flood = new Flood(producer, topics, load.size())) {
-                do {
-                    out.println(flood.acknowledged());
-                    out.flush();
-                } while (ClientProcess.awaitRequest());
-            }
+            SendLatencies times = new SendLatencies();
+            Driver flood = new Driver().start("perf-flood", () -> feed.fullSpeed(TimeUnit.HOURS.toNanos(1), times));
+            do {
+                flood.throwIfFailed();
+                out.println(times.acknowledged().count() * Feed.SAMPLED);
+                out.flush();
+            } while (ClientProcess.awaitRequest());
+            producer.close(Duration.ZERO);
         }
         return 0;
     }

@@ -1,6 +1,7 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.ClientMemory;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import java.util.function.LongSupplier;
 
@@ -9,27 +10,15 @@ final class MemoryPeak implements AutoCloseable {
     private static final long INTERVAL_MS = 100;
 
     private final LongSupplier buffered;
-    private final Thread thread;
+    private final Driver driver = new Driver();
     private volatile long bufferedBytes;
     private volatile ClientMemory most = new ClientMemory(0, 0, 0, 0);
 
     /** @param buffered supplies the bytes buffered in the producer; must be thread-safe */
     MemoryPeak(LongSupplier buffered) {
         this.buffered = buffered;
-        thread = new Thread(this::watch, "perf-memory");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void watch() {
-        while (!Thread.currentThread().isInterrupted()) {
-            sample();
-            try {
-                Thread.sleep(INTERVAL_MS);
-            } catch (InterruptedException e) {
-                return;
-            }
-        }
+        sample();
+        driver.every("perf-memory", INTERVAL_MS, this::sample);
     }
 
     private synchronized void sample() {
@@ -61,11 +50,6 @@ final class MemoryPeak implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-        try {
-            thread.join(INTERVAL_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        driver.close();
     }
 }

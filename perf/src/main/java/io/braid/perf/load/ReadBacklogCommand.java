@@ -5,7 +5,6 @@ import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadOptions;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
-import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,10 +44,7 @@ public final class ReadBacklogCommand extends PerfCommand {
             consumer.endOffsets(topics.all());
             ClientProcess.ready(out);
             if (ClientProcess.awaitRequest()) {
-                ReceivedSequences check = new ReceivedSequences();
-                consumer.assignFromBeginning(topics.all());
-                new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {}).readUntil(records);
-                String problem = check.problem(records);
+                String problem = new VerifyingReader(consumer).readAll(topics, records);
                 out.println(problem.isEmpty() ? GOOD : problem);
                 out.flush();
             }

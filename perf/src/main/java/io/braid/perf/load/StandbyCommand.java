@@ -1,31 +1,27 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import picocli.CommandLine.Command;
@@ -72,7 +68,7 @@ public final class StandbyCommand extends PerfCommand {
     private int timeoutS = 900;
 
     @Override
-    public Integer call() throws ExecutionException, InterruptedException, TimeoutException {
+    public Integer call() {
         require(active > 0 && topics >= active, "--active must be between 1 and --topics");
         require(rate > 0 && seconds > 0 && timeoutS > 0, "--rate, --seconds and --timeout must be positive");
         List<TopicPartition> partitions = IntStream.range(0, active)
@@ -80,14 +76,18 @@ public final class StandbyCommand extends PerfCommand {
                 .toList();
         Map<String, Object> reading = Brokers.at(standby).forKafka();
         reading.putAll(Map.of("allow.auto.create.topics", false, "auto.offset.reset", "earliest"));
-        try (Admin admin = Admin.create(source.brokers().forKafka());
+        try (Admin admin = source.brokers().admin();
                 var producer =
                         new KafkaProducer<>(source.brokers().forKafka(), new LongSerializer(), new LongSerializer());
                 var consumer = new KafkaConsumer<>(reading, new LongDeserializer(), new LongDeserializer())) {
             long startNs = System.nanoTime();
-            createTopics(admin);
+            AdminCalls.createMissing(admin, topics, TOPICS_PER_REQUEST, this::name);
             log("waiting for the standby to copy the topics");
-            awaitTopic(consumer, name(topics - 1));
+            String last = name(topics - 1);
+            if (!Wait.until(Duration.ofSeconds(timeoutS), 200, () -> !consumer.partitionsFor(last)
+                    .isEmpty())) {
+                throw new KafkaException("the standby has no topic " + last + "; create a mirror link for " + prefix);
+            }
             consumer.assign(partitions);
             long run = System.nanoTime(); // the key, which tells this run's records from those of earlier runs
             for (TopicPartition partition : partitions) {
@@ -98,10 +98,9 @@ public final class StandbyCommand extends PerfCommand {
 
             log("measuring for " + seconds + " s");
             long records = (long) rate * seconds;
-            CompletableFuture<Void> writer =
-                    CompletableFuture.runAsync(() -> write(producer, partitions, run, records));
+            Driver writer = new Driver().start("perf-writer", () -> write(producer, partitions, run, records));
             LatencyRecorder lags = read(consumer, run, records, (long) seconds + timeoutS);
-            writer.get();
+            writer.finish();
             ResultLine line = source.line("standby", admin)
                     .put("topics", topics)
                     .put("active", active)
@@ -117,43 +116,11 @@ public final class StandbyCommand extends PerfCommand {
         return String.format(Locale.ROOT, "%s%09d", prefix, topic);
     }
 
-    private void createTopics(Admin admin) throws ExecutionException, InterruptedException {
-        for (int from = 0; from < topics; from += TOPICS_PER_REQUEST) {
-            List<NewTopic> page = IntStream.range(from, Math.min(topics, from + TOPICS_PER_REQUEST))
-                    .mapToObj(i -> new NewTopic(name(i), Optional.of(1), Optional.empty()))
-                    .toList();
-            for (Future<Void> created : admin.createTopics(page).values().values()) {
-                try {
-                    created.get();
-                } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof TopicExistsException)) {
-                        throw e;
-                    }
-                }
-            }
-        }
-    }
-
-    private void awaitTopic(KafkaConsumer<Long, Long> consumer, String topic)
-            throws InterruptedException, TimeoutException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutS);
-        while (consumer.partitionsFor(topic).isEmpty()) {
-            if (System.nanoTime() - deadlineNs >= 0) {
-                throw new TimeoutException(
-                        "the standby has no topic " + topic + "; create a mirror link for " + prefix);
-            }
-            Thread.sleep(200);
-        }
-    }
-
     /** Writes to the topics in turn. A record's value is the time at which it was due, so a late send counts as lag. */
     private void write(KafkaProducer<Long, Long> producer, List<TopicPartition> partitions, long run, long records) {
-        long startNs = System.nanoTime();
+        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
         for (long i = 0; i < records; i++) {
-            long dueNs = startNs + (long) (i * 1e9 / rate);
-            while (System.nanoTime() - dueNs < 0) {
-                LockSupport.parkNanos(dueNs - System.nanoTime());
-            }
+            long dueNs = schedule.await(i);
             var unused = producer.send(
                     new ProducerRecord<>(partitions.get((int) (i % active)).topic(), run, dueNs));
         }

@@ -1,9 +1,8 @@
 package io.braid.perf.measure;
 
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Detects whether a cluster runs Braid or Apache Kafka. Stateless; blocks. */
 public final class BrokerName {
@@ -18,19 +17,13 @@ public final class BrokerName {
      * Returns {@code braid} or {@code kafka}, as used in result lines.
      *
      * @param admin a client connected to {@code brokers}
-     * @throws ExecutionException if the brokers return an error
      * @throws TimeoutException if no broker responds
      */
-    public static String of(Admin admin, Brokers brokers)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    public static String of(Admin admin, Brokers brokers) {
+        var options = new DescribeFeaturesOptions().timeoutMs(TIMEOUT_SECONDS * 1_000);
         try {
-            return admin.describeFeatures()
-                            .featureMetadata()
-                            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .supportedFeatures()
-                            .containsKey(FEATURE_OF_KAFKA)
-                    ? "kafka"
-                    : "braid";
+            var features = AdminCalls.get(admin.describeFeatures(options).featureMetadata());
+            return features.supportedFeatures().containsKey(FEATURE_OF_KAFKA) ? "kafka" : "braid";
         } catch (TimeoutException e) {
             throw new TimeoutException(
                     "no broker at " + brokers.bootstrap() + " responded within " + TIMEOUT_SECONDS + " s");

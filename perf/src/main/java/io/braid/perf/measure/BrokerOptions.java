@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -65,13 +63,12 @@ public final class BrokerOptions {
     }
 
     /** Returns a result line that names the broker. */
-    public ResultLine line(String workload, Admin admin)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    public ResultLine line(String workload, Admin admin) {
         return new ResultLine(workload).put("broker", name(admin)).put("client", "kafka");
     }
 
     /** Returns the value of {@code --broker}, or else the detected implementation. */
-    String name(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+    public String name(Admin admin) {
         return broker.isPresent() ? broker.get() : BrokerName.of(admin, brokers());
     }
 }

@@ -4,6 +4,11 @@ import io.braid.client.ClientConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The address and connection properties of a cluster. Immutable.
@@ -31,6 +36,27 @@ public record Brokers(String bootstrap, ClientProperties properties) {
         Map<String, Object> settings = new HashMap<>(properties.forKafka());
         settings.put("bootstrap.servers", bootstrap);
         return settings;
+    }
+
+    /** Connects an admin client, which the caller must close. */
+    public Admin admin() {
+        return Admin.create(forKafka());
+    }
+
+    /** Creates a kafka-clients producer with the library's defaults, except for these settings. */
+    public KafkaProducer<byte[], byte[]> producer(Map<String, ?> settings) {
+        return new KafkaProducer<>(with(settings), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /** Like {@link #producer}, for a consumer. */
+    public KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> settings) {
+        return new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    private Map<String, Object> with(Map<String, ?> settings) {
+        Map<String, Object> all = forKafka();
+        all.putAll(settings);
+        return all;
     }
 
     /** Configures a Braid client, except for its bootstrap addresses. */

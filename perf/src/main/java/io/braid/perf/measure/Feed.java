@@ -60,6 +60,11 @@ public final class Feed {
         return topic < names.length ? names[topic] : topics.topic(topic);
     }
 
+    /** Waits until all sent records have completed. */
+    public void flush() {
+        producer.flush();
+    }
+
     public long sent() {
         return sent.getOpaque();
     }

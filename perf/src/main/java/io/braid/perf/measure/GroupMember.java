@@ -7,10 +7,6 @@ import io.braid.client.consumer.RebalanceListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A member of a consumer group that polls on a dedicated thread. It has its library's default settings, except that it
@@ -19,26 +15,19 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class GroupMember implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final Thread thread;
-    private volatile boolean stopping;
+    private final Driver driver = new Driver();
     private volatile boolean received;
-    private volatile Throwable failure;
 
     /** Starts the member, which calls the visitor on its thread. A single topic that ends with "*" is a pattern. */
     public GroupMember(
             ClientKind client, Brokers brokers, String group, List<String> topics, LoadConsumer.RecordVisitor visitor) {
-        thread = new Thread(() -> poll(subscribe(client, brokers, group, topics), visitor), group + "-member");
-        thread.setUncaughtExceptionHandler((failed, e) -> failure = e);
-        thread.setDaemon(true);
-        thread.start();
+        driver.start(group + "-member", () -> poll(subscribe(client, brokers, group, topics), visitor));
     }
 
     /** Subscribes without the listener of {@link LoadConsumer#subscribe}, which would list every partition. */
     private static LoadConsumer subscribe(ClientKind client, Brokers brokers, String group, List<String> topics) {
         if (client == ClientKind.KAFKA) {
-            Map<String, Object> config = brokers.forKafka();
-            config.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest"));
-            var consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            var consumer = brokers.consumer(Map.of("group.id", group, "auto.offset.reset", "earliest"));
             if (isPattern(topics)) {
                 consumer.subscribe(java.util.regex.Pattern.compile(topics.get(0)));
             } else {
@@ -65,7 +54,7 @@ public final class GroupMember implements AutoCloseable {
 
     private void poll(LoadConsumer consumer, LoadConsumer.RecordVisitor visitor) {
         try (consumer) {
-            while (!stopping) {
+            while (!driver.stopping()) {
                 if (consumer.poll(POLL, visitor) > 0) {
                     received = true;
                 }
@@ -79,19 +68,12 @@ public final class GroupMember implements AutoCloseable {
 
     /** Throws a KafkaException if an error has ended the member. */
     public void throwIfFailed() {
-        if (failure != null) {
-            throw new KafkaException(thread.getName() + " failed: " + failure, failure);
-        }
+        driver.throwIfFailed();
     }
 
     /** Leaves the group, and waits until the consumer is closed. */
     @Override
     public void close() {
-        stopping = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
+        driver.close();
     }
 }

@@ -109,7 +109,7 @@ public final class LoadOptions {
         return ClientKind.parse(client);
     }
 
-    BrokerOptions cluster() {
+    public BrokerOptions cluster() {
         return cluster;
     }
 

@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The topics of one workload, named {@code PREFIX-0}, {@code PREFIX-1} and so on. The global index of a partition
@@ -25,8 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 public record LoadTopics(String prefix, int partitions, int perTopic, int replicas) {
     /** Apache Kafka's controller writes at most 10,000 metadata records for one request. */
     private static final int MAX_PARTITIONS_PER_REQUEST = 2_000;
-
-    private static final long CALL_SECONDS = 300;
 
     public LoadTopics {
         if (partitions < 1 || perTopic < 1 || replicas < 1) {
@@ -80,25 +76,24 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         return all;
     }
 
-    /**
-     * Creates the topics. They may not accept writes yet on return; see {@link PartitionReadiness}.
-     *
-     * @throws ExecutionException if the brokers return an error
-     * @throws TimeoutException if no broker responds
-     */
-    public void create(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+    /** Creates the topics. They may not accept writes yet on return. */
+    public void create(Admin admin) {
         create(admin, created -> {});
     }
 
+    public void create(Brokers brokers) {
+        try (Admin admin = brokers.admin()) {
+            create(admin);
+        }
+    }
+
     /** Creates the topics, and reports the number of partitions created so far after each request. */
-    public void create(Admin admin, IntConsumer progress)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    public void create(Admin admin, IntConsumer progress) {
         create(admin, Map.of(), progress);
     }
 
     /** Creates the topics with the given topic configuration. */
-    public void create(Admin admin, Map<String, String> overrides, IntConsumer progress)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    public void create(Admin admin, Map<String, String> overrides, IntConsumer progress) {
         Map<String, String> configs = new HashMap<>(overrides);
         if (replicas > 1) {
             configs.putIfAbsent("min.insync.replicas", Integer.toString(replicas - 1));
@@ -108,15 +103,29 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
             List<NewTopic> topics = request.stream()
                     .map(number -> new NewTopic(topic(number), partitionsOf(number), (short) replicas).configs(configs))
                     .toList();
-            admin.createTopics(topics).all().get(CALL_SECONDS, TimeUnit.SECONDS);
+            AdminCalls.get(admin.createTopics(topics).all());
             created += topics.stream().mapToInt(NewTopic::numPartitions).sum();
             progress.accept(created);
         }
     }
 
-    public void delete(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
+    /** Creates the topics, and waits until they accept writes. */
+    public LoadTopics createReady(Admin admin, Brokers brokers) {
+        create(admin);
+        PartitionReadiness.await(brokers, this);
+        return this;
+    }
+
+    public void configure(Brokers brokers, Map<String, String> configs) {
+        try (Admin admin = brokers.admin()) {
+            AdminCalls.configure(admin, ConfigResource.Type.TOPIC, names(), configs);
+        }
+    }
+
+    public void delete(Admin admin) {
         for (List<Integer> request : requests()) {
-            admin.deleteTopics(request.stream().map(this::topic).toList()).all().get(CALL_SECONDS, TimeUnit.SECONDS);
+            AdminCalls.get(admin.deleteTopics(request.stream().map(this::topic).toList())
+                    .all());
         }
     }
 

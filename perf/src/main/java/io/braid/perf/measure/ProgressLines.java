@@ -5,13 +5,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /** Prints progress to standard error at a fixed interval, from a dedicated thread. Immutable. */
-public final class ProgressLines {
+public record ProgressLines(PrintWriter err, String description, long intervalMs, Supplier<String> now) {
     private static final long INTERVAL_MS = 1_000;
-
-    private final PrintWriter err;
-    private final String description;
-    private final long intervalMs;
-    private final Supplier<String> now;
 
     /** The task whose progress is reported. */
     @FunctionalInterface
@@ -29,44 +24,16 @@ public final class ProgressLines {
         this(err, description, INTERVAL_MS, now);
     }
 
-    public ProgressLines(PrintWriter err, String description, long intervalMs, Supplier<String> now) {
-        this.intervalMs = intervalMs;
-        this.err = err;
-        this.description = description;
-        this.now = now;
-    }
-
     /** Runs the task on the calling thread and reports progress until it returns or throws. */
     public <E extends Exception> void during(Work<E> work) throws E {
-        Thread thread = new Thread(this::report, "perf-progress");
-        thread.setDaemon(true);
-        thread.start();
-        try {
-            work.run();
-        } finally {
-            thread.interrupt();
-            join(thread);
-        }
-    }
-
-    private void report() {
         long startedNs = System.nanoTime();
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                Thread.sleep(intervalMs);
-            } catch (InterruptedException e) {
-                return;
-            }
-            err.printf(Locale.ROOT, "%s %.0f s: %s%n", description, (System.nanoTime() - startedNs) / 1e9, now.get());
-            err.flush();
-        }
-    }
-
-    private static void join(Thread thread) {
-        try {
-            thread.join(INTERVAL_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        try (Driver reporter = new Driver()) {
+            reporter.every("perf-progress", intervalMs, () -> {
+                double seconds = (System.nanoTime() - startedNs) / 1e9;
+                err.printf(Locale.ROOT, "%s %.0f s: %s%n", description, seconds, now.get());
+                err.flush();
+            });
+            work.run();
         }
     }
 }

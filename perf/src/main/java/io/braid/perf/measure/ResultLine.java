@@ -68,6 +68,11 @@ public final class ResultLine {
         return this;
     }
 
+    /** Sets {@code records}, {@code seconds} and {@code recordsPerS}. */
+    public ResultLine putRate(long records, double seconds) {
+        return put("records", records).put("seconds", seconds).put("recordsPerS", records / seconds);
+    }
+
     /** Sets all fields of a map. */
     public ResultLine putAll(Map<String, ?> values) {
         members.putAll(values);

@@ -8,21 +8,15 @@ public final class TimerDelays implements AutoCloseable {
     private static final int WAKEUPS_PER_SECOND = 200;
 
     private final LatencyRecorder delays = new LatencyRecorder();
-    private volatile boolean closed;
+    private final Driver driver = new Driver();
 
     /** Starts measuring. */
     public TimerDelays() {
-        Thread thread = new Thread(this::run, "timer-delays");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void run() {
         FixedSchedule schedule = new FixedSchedule(System.nanoTime(), WAKEUPS_PER_SECOND);
-        for (long number = 0; !closed; number++) {
-            schedule.await(number);
-            delays.record(System.nanoTime() - schedule.dueNs(number));
-        }
+        driver.repeat("timer-delays", number -> {
+            long dueNs = schedule.await(number);
+            delays.record(System.nanoTime() - dueNs);
+        });
     }
 
     public double p99Ms() {
@@ -31,6 +25,6 @@ public final class TimerDelays implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        driver.stop();
     }
 }

@@ -15,6 +15,10 @@ public final class VerifyingReader {
     private final AtomicLong received = new AtomicLong();
     private long others;
 
+    public VerifyingReader(LoadConsumer consumer) {
+        this(consumer, new ReceivedSequences(), (topic, partition, offset, value) -> {});
+    }
+
     /**
      * Creates a reader.
      *
@@ -50,6 +54,18 @@ public final class VerifyingReader {
             }
         }
         return check.received();
+    }
+
+    /** Reads the topics from the beginning, and returns the verification error or an empty string. */
+    public String readAll(LoadTopics topics, long records) {
+        consumer.assignFromBeginning(topics.all());
+        readUntil(records);
+        return problem(records);
+    }
+
+    /** See {@link ReceivedSequences#problem}. */
+    public String problem(long sent) {
+        return check.problem(sent);
     }
 
     /** Polls until a readiness probe record arrives, for at most 30 seconds. */

@@ -1,16 +1,17 @@
 package io.braid.perf.mirror;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Wait;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -21,11 +22,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 record CopyWindow(long records, double seconds, double cpuSeconds) {
     private static final long POLL_MS = 100;
-    private static final long STALL_S = 120;
+    private static final Duration STALL = Duration.ofMinutes(2);
 
     /** Watches the target's end offsets until they add up to {@code total}. */
-    static CopyWindow measure(Admin target, List<TopicPartition> partitions, long total, List<Long> pids)
-            throws InterruptedException, TimeoutException {
+    static CopyWindow measure(Admin target, List<TopicPartition> partitions, long total, List<Long> pids) {
         Map<TopicPartition, OffsetSpec> ends =
                 partitions.stream().collect(Collectors.toMap(Function.identity(), partition -> OffsetSpec.latest()));
         long warmUp = await(target, ends, total / 4);
@@ -36,30 +36,16 @@ record CopyWindow(long records, double seconds, double cpuSeconds) {
                 total - warmUp, (System.nanoTime() - startNs) / 1e9, ProcessStats.cpuSeconds(pids) - startCpu);
     }
 
-    private static long await(Admin target, Map<TopicPartition, OffsetSpec> ends, long wanted)
-            throws InterruptedException, TimeoutException {
-        long copied = 0;
-        long progressNs = System.nanoTime();
-        while (true) {
-            long now = copied(target, ends);
-            if (now >= wanted) {
-                return now;
-            } else if (now > copied) {
-                copied = now;
-                progressNs = System.nanoTime();
-            } else if (System.nanoTime() - progressNs > TimeUnit.SECONDS.toNanos(STALL_S)) {
-                throw new TimeoutException("the copy has stayed at " + copied + " records for " + STALL_S + " s");
-            }
-            Thread.sleep(POLL_MS);
-        }
+    private static long await(Admin target, Map<TopicPartition, OffsetSpec> ends, long wanted) {
+        return wanted - Wait.forNone("records are not copied", STALL, POLL_MS, () -> wanted - copied(target, ends));
     }
 
-    private static long copied(Admin target, Map<TopicPartition, OffsetSpec> ends) throws InterruptedException {
+    private static long copied(Admin target, Map<TopicPartition, OffsetSpec> ends) {
         try {
-            return target.listOffsets(ends).all().get().values().stream()
+            return AdminCalls.get(target.listOffsets(ends).all()).values().stream()
                     .mapToLong(ListOffsetsResultInfo::offset)
                     .sum();
-        } catch (ExecutionException e) {
+        } catch (KafkaException e) {
             return 0; // The copier has not created the topic yet.
         }
     }

@@ -5,7 +5,6 @@ import io.braid.perf.nodes.BraidNodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Copies with a mirror link, which runs inside the target's brokers. Stateless. */
 final class LinkCopier implements Copier {
@@ -17,18 +16,8 @@ final class LinkCopier implements Copier {
 
     @Override
     public void start(String source, String target) throws IOException, InterruptedException {
-        Commands.Outcome created = Commands.run(
-                Duration.ofMinutes(1),
-                List.of(
-                        BraidNodes.command().toString(),
-                        "mirror",
-                        "create",
-                        "perf",
-                        "--from",
-                        source,
-                        "--bootstrap",
-                        target),
-                Map.of("BRAID_BUILD", "off"));
+        Commands.Outcome created = BraidNodes.run(
+                Duration.ofMinutes(1), List.of("mirror", "create", "perf", "--from", source, "--bootstrap", target));
         if (!created.ok()) {
             throw new IOException("cannot create the link: " + created.output());
         }

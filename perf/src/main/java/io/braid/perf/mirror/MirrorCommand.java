@@ -1,5 +1,6 @@
 package io.braid.perf.mirror;
 
+import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
@@ -18,9 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -90,12 +88,8 @@ public final class MirrorCommand extends PerfCommand {
     }
 
     private void fill(LocalCluster source, LoadTopics topic, long records) throws Exception {
-        try (Admin admin = Admin.create(source.brokers().forKafka())) {
-            topic.create(admin);
-        }
+        topic.create(source.brokers());
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                source.bootstrap(),
                 "compression.type",
                 compression,
                 "batch.size",
@@ -107,12 +101,9 @@ public final class MirrorCommand extends PerfCommand {
         RecordValues values = new RecordValues(recordBytes);
         SendFailures failures = new SendFailures();
         String name = topic.topic(0);
-        try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (LoadProducer producer = LoadProducer.of(source.brokers().producer(settings))) {
             for (long i = 0; i < records; i++) {
-                var unused = producer.send(
-                        new ProducerRecord<>(name, (int) (i % partitions), null, values.next(i, 0)),
-                        (metadata, failure) -> failures.done(-1, failure));
+                producer.send(name, (int) (i % partitions), values.next(i, 0), failures);
             }
         }
         failures.throwIfAny("cannot fill the source topic");
@@ -126,7 +117,7 @@ public final class MirrorCommand extends PerfCommand {
                         .killOnExit();
                 copier) {
             target.start();
-            try (Admin admin = Admin.create(target.brokers().forKafka())) {
+            try (Admin admin = target.brokers().admin()) {
                 copier.start(source.bootstrap(), target.bootstrap());
                 List<Long> pids = new ArrayList<>(target.pids());
                 pids.addAll(copier.pids());

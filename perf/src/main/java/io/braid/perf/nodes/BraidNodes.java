@@ -64,6 +64,13 @@ public final class BraidNodes {
         }
     }
 
+    /** Runs a {@code braid} command to completion. */
+    public static Commands.Outcome run(Duration timeout, List<String> words) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(List.of(command().toString()));
+        line.addAll(words);
+        return Commands.run(timeout, line, Map.of("BRAID_BUILD", "off"));
+    }
+
     /** Creates a cluster on free ports without starting it. */
     public static LocalCluster cluster(Setup setup) throws IOException {
         return cluster(setup, Ports.free(setup.nodes()), node -> "127.0.0.1", node -> "127.0.0.1", node -> "");

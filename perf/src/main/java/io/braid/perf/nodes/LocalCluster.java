@@ -96,9 +96,14 @@ public class LocalCluster implements NodeCluster {
             launch(node);
         }
         for (int node = 1; node <= first; node++) {
-            if (!awaitReady(node, START)) {
-                throw new IOException("node " + node + " did not become ready; see " + log(node));
-            }
+            requireReady(node, START);
+        }
+    }
+
+    /** Like {@link #awaitReady}, but throws on timeout. */
+    public void requireReady(int node, Duration timeout) throws IOException, InterruptedException {
+        if (!awaitReady(node, timeout)) {
+            throw new IOException("node " + node + " did not become ready; see " + log(node));
         }
     }
 

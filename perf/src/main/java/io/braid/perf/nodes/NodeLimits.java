@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Driver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,30 +23,18 @@ public final class NodeLimits implements AutoCloseable {
     public record Seen(long mostFds, long fdLimit, long mostMaps, long mapLimit) {}
 
     private final LongSupplier pid;
-    private final Thread thread;
+    private final Driver driver = new Driver();
     private Seen seen = new Seen(0, 0, 0, 0);
 
     /** @param pid supplies the current pid, or -1 if the process is not running; must be thread-safe */
     public NodeLimits(LongSupplier pid) {
         this.pid = pid;
-        thread = new Thread(this::watch, "node-limits");
-        thread.setDaemon(true);
-        thread.start();
+        sample();
+        driver.every("node-limits", INTERVAL_MS, this::sample);
     }
 
     public synchronized Seen seen() {
         return seen;
-    }
-
-    private void watch() {
-        while (!Thread.currentThread().isInterrupted()) {
-            sample();
-            try {
-                Thread.sleep(INTERVAL_MS);
-            } catch (InterruptedException e) {
-                return;
-            }
-        }
     }
 
     void sample() {
@@ -85,6 +74,6 @@ public final class NodeLimits implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        driver.close();
     }
 }

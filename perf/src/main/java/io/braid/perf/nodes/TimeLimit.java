@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Driver;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -84,6 +85,14 @@ public final class TimeLimit implements AutoCloseable {
             }
             throw new StepFailed(step, cause.toString(), cause);
         }
+    }
+
+    /** Like {@link #within}, for a step without a result. */
+    public void run(String step, Driver.Task task) throws StepFailed, InterruptedException {
+        within(step, () -> {
+            task.run();
+            return null;
+        });
     }
 
     @Override

@@ -2,15 +2,17 @@ package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Deliveries;
 import io.braid.perf.measure.GroupMember;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.Wait;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -73,7 +75,7 @@ final class Groups implements AutoCloseable {
     }
 
     void awaitFirstRecord() throws Exception {
-        await("a group had no record", () -> groups.values().stream().allMatch(Deliveries::hasAny));
+        await("a group had no record", () -> groups.values().stream().allMatch(group -> group.count() > 0));
     }
 
     /** Waits until every member has received a record, and therefore its partitions. */
@@ -89,7 +91,7 @@ final class Groups implements AutoCloseable {
     /** Waits until every group has committed an offset for each of the partitions. */
     void awaitOffsets(List<TopicPartition> partitions) throws Exception {
         var wanted = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
-        try (Admin admin = Admin.create(brokers.forKafka())) {
+        try (Admin admin = brokers.admin()) {
             for (String group : groups.keySet()) {
                 await(group + " had uncommitted partitions", () -> !admin.listConsumerGroupOffsets(
                                 Map.of(group, wanted))
@@ -101,17 +103,13 @@ final class Groups implements AutoCloseable {
     }
 
     private void await(String problem, Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
-        while (true) {
+        boolean holds = Wait.until(Duration.ofSeconds(limitSeconds), POLL_MS, () -> {
             members.forEach(GroupMember::throwIfFailed);
-            if (condition.call()) {
-                return;
-            }
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new TimeoutException(problem + " after " + limitSeconds + " s (--limit); records per group: "
-                        + groups.values().stream().map(Deliveries::count).toList());
-            }
-            Thread.sleep(POLL_MS);
+            return condition.call();
+        });
+        if (!holds) {
+            throw new TimeoutException(problem + " after " + limitSeconds + " s (--limit); records per group: "
+                    + groups.values().stream().map(Deliveries::count).toList());
         }
     }
 

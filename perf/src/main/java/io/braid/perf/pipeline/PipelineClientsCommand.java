@@ -1,5 +1,6 @@
 package io.braid.perf.pipeline;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LatencyRecorder;
@@ -135,10 +136,8 @@ public final class PipelineClientsCommand extends PerfCommand {
 
     /** Reports the time from the creation of a topic until every group has its first record. */
     private void newTopic(Source source, Groups groups) throws Exception {
-        try (Admin admin = Admin.create(Brokers.at(bootstrap).forKafka())) {
-            admin.createTopics(List.of(new NewTopic(topics.topic(partitions), 1, (short) 1)))
-                    .all()
-                    .get();
+        try (Admin admin = Brokers.at(bootstrap).admin()) {
+            AdminCalls.create(admin, new NewTopic(topics.topic(partitions), 1, (short) 1));
             long createdNs = System.nanoTime();
             source.writeToNextTopic();
             groups.awaitRecords(source.sent());

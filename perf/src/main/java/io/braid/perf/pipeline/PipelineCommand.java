@@ -1,5 +1,6 @@
 package io.braid.perf.pipeline;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PartitionReadiness;
@@ -27,10 +28,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,7 +50,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class PipelineCommand extends PerfCommand {
     private static final int MAX_SIZE = 10_000_000;
-    private static final short FIND_COORDINATOR_VERSION = 3;
     private static final long RETRY_MS = 100;
 
     @Parameters(paramLabel = "SCENARIO", description = "Scenarios, in order (default: steady).")
@@ -209,19 +206,15 @@ public final class PipelineCommand extends PerfCommand {
         List<String> arguments = new ArrayList<>();
         nodes.pids().forEach(pid -> arguments.add("--pid=" + pid));
         LoadTopics topics = PipelineOptions.topics(system, scenario, size);
-        try (Admin admin = Admin.create(nodes.brokers().forKafka())) {
+        try (Admin admin = nodes.brokers().admin()) {
             topics.create(admin);
             if (system == ClientKind.KAFKA) {
                 PartitionReadiness.await(nodes.brokers(), topics);
             } else if (scenario == Scenario.BACKLOG) {
-                NewTopic view = new NewTopic(PipelineClientsCommand.VIEW, Optional.empty(), Optional.empty());
-                admin.createTopics(List.of(view.configs(Map.of("view.of", topics.prefix()))))
-                        .all()
-                        .get();
+                AdminCalls.createView(admin, PipelineClientsCommand.VIEW, topics.prefix());
             }
             if (scenario == Scenario.FAILOVER) {
-                arguments.addAll(chooseCoordinator(
-                        nodes, admin.describeMetadataQuorum().quorumInfo().get().leaderId()));
+                arguments.addAll(chooseCoordinator(nodes, AdminCalls.activeController(admin)));
             }
         }
         return arguments;
@@ -233,10 +226,9 @@ public final class PipelineCommand extends PerfCommand {
         try (Connection connection = new Connection(nodes.address(1))) {
             for (int attempt = 0; ; attempt++) {
                 String prefix = "pipeline" + attempt;
-                var request = new FindCoordinatorRequestData().setKey(Groups.name(prefix, 0));
-                var response = new FindCoordinatorResponseData(
-                        connection.call(ApiKeys.FIND_COORDINATOR, FIND_COORDINATOR_VERSION, request),
-                        FIND_COORDINATOR_VERSION);
+                var response = connection
+                        .coordinators(CoordinatorType.GROUP, List.of(Groups.name(prefix, 0)))
+                        .get(0);
                 if (response.errorCode() == 0 && response.nodeId() != controller) {
                     return List.of("--group-prefix=" + prefix, "--kill=" + response.nodeId());
                 }

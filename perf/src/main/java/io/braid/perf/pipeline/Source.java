@@ -4,6 +4,7 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.Serializer;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LoadProducer;
@@ -11,11 +12,10 @@ import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import java.time.Duration;
+import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** A producer with its library's default settings, which writes numbered records. Owned by one thread; blocks. */
 final class Source implements AutoCloseable {
@@ -31,13 +31,11 @@ final class Source implements AutoCloseable {
     private final SendFailures failures = new SendFailures();
     private final LoadTopics topics;
     private PrimitiveIterator.OfInt planned = IntStream.empty().iterator();
-    private Thread sender;
-    private volatile boolean stopping;
+    private final Driver sender = new Driver();
 
     Source(ClientKind client, Brokers brokers, LoadTopics topics) {
         producer = client == ClientKind.KAFKA
-                ? LoadProducer.of(
-                        new KafkaProducer<>(brokers.forKafka(), new ByteArraySerializer(), new ByteArraySerializer()))
+                ? LoadProducer.of(brokers.producer(Map.of()))
                 : LoadProducer.of(prepared(brokers, topics));
         this.topics = topics;
         SplittableRandom random = new SplittableRandom(1);
@@ -88,39 +86,27 @@ final class Source implements AutoCloseable {
 
     /** Starts a thread that writes {@code rate} records per second to random partitions. */
     void start(int rate) {
-        sender = new Thread(
-                () -> {
-                    SendLatencies latencies = new SendLatencies();
-                    FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
-                    try {
-                        for (long number = 0; !stopping; number++) {
-                            feed.onSchedule(schedule, number, 1, latencies);
-                        }
-                    } catch (RuntimeException e) {
-                        failures.done(-1, e);
-                    }
-                },
-                "pipeline-source");
-        sender.setDaemon(true);
-        sender.start();
+        SendLatencies latencies = new SendLatencies();
+        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
+        sender.repeat("pipeline-source", number -> feed.onSchedule(schedule, number, 1, latencies));
     }
 
     /** Stops that thread, and waits for the acknowledgments. */
-    void stop() throws InterruptedException {
-        stopping = true;
-        sender.join();
+    void stop() {
+        sender.close();
         producer.flush();
     }
 
     /** Returns the number of records so far, or throws a KafkaException if one has failed. */
     long sent() {
+        sender.throwIfFailed();
         failures.throwIfAny("a send failed");
         return feed.sent();
     }
 
     @Override
     public void close() {
-        stopping = true;
+        sender.stop();
         producer.close(Duration.ZERO);
     }
 }

@@ -16,8 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
@@ -97,7 +95,7 @@ public final class AccountCommand extends PerfCommand {
         try {
             measure(wanted, directory, all);
             return 0;
-        } catch (IOException | ExecutionException | TimeoutException | KafkaException e) {
+        } catch (IOException | KafkaException e) {
             err.println("account: " + e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause()));
             return 1;
         } finally {
@@ -109,7 +107,7 @@ public final class AccountCommand extends PerfCommand {
     }
 
     private void measure(List<Load> wanted, Path directory, List<Measurement> all)
-            throws IOException, ExecutionException, InterruptedException, TimeoutException {
+            throws IOException, InterruptedException {
         StackSampler sampler = StackSampler.in(directory);
         archiveClasses();
         for (int round = 1; round <= rounds; round++) {
@@ -162,7 +160,7 @@ public final class AccountCommand extends PerfCommand {
 
     private List<Measurement> session(
             String broker, int round, int nodes, List<Load> here, Path directory, StackSampler sampler)
-            throws IOException, ExecutionException, InterruptedException, TimeoutException {
+            throws IOException, InterruptedException {
         Path data = directory.resolve(broker + "-" + round + "-" + nodes);
         LocalCluster cluster = cluster(broker, data, nodes).killOnExit();
         AccountSession.Size extent = new AccountSession.Size(seconds, warmUpSeconds, (long) (gb * GB), batchBytes);

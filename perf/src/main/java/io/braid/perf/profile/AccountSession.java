@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -52,8 +50,7 @@ final class AccountSession {
     }
 
     /** Starts the nodes, measures each workload twice, and leaves the nodes running. */
-    List<Measurement> run(List<Load> loads)
-            throws IOException, ExecutionException, InterruptedException, TimeoutException {
+    List<Measurement> run(List<Load> loads) throws IOException, InterruptedException {
         nodes.start();
         List<Measurement> all = new ArrayList<>();
         for (Load load : loads) {
@@ -68,7 +65,7 @@ final class AccountSession {
         return all;
     }
 
-    private void warmUp(List<Load> loads) throws ExecutionException, InterruptedException, TimeoutException {
+    private void warmUp(List<Load> loads) {
         progress.accept(name(true) + ": warming up");
         Duration time = Duration.ofSeconds((long) extent.warmUpSeconds() * (nodes.size() > 1 ? 2 : 1));
         try (TopicWorkload work = work()) {
@@ -81,8 +78,7 @@ final class AccountSession {
         }
     }
 
-    private Measurement measure(Load load, boolean warm)
-            throws IOException, ExecutionException, InterruptedException, TimeoutException {
+    private Measurement measure(Load load, boolean warm) throws IOException, InterruptedException {
         progress.accept(name(warm) + ": " + load.text());
         try (TopicWorkload work = work()) {
             long emptyBytes = diskBytes();
@@ -106,7 +102,7 @@ final class AccountSession {
         }
     }
 
-    private TopicWorkload work() throws ExecutionException, InterruptedException, TimeoutException {
+    private TopicWorkload work() {
         return TopicWorkload.on(nodes.bootstrap(), nodes.size(), extent.batchBytes());
     }
 

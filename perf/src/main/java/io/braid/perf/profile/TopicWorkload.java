@@ -7,16 +7,12 @@ import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.VerifyingReader;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
@@ -43,17 +39,15 @@ final class TopicWorkload implements AutoCloseable {
     }
 
     /** Creates a topic and waits until it accepts writes. */
-    static TopicWorkload on(String bootstrap, int replicas, int batchBytes)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    static TopicWorkload on(String bootstrap, int replicas, int batchBytes) {
         LoadTopics topics = new LoadTopics(
                 "perf-account-" + Long.toString(System.nanoTime(), 36), PARTITIONS, PARTITIONS, replicas);
         Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "client.id", "braid-perf-admin"));
         TopicWorkload work = new TopicWorkload(Brokers.at(bootstrap), batchBytes, topics, admin);
         try {
-            topics.create(admin);
-            PartitionReadiness.await(work.brokers, topics);
+            topics.createReady(admin, work.brokers);
             return work;
-        } catch (ExecutionException | InterruptedException | TimeoutException | RuntimeException e) {
+        } catch (RuntimeException e) {
             work.close();
             throw e;
         }
@@ -94,18 +88,16 @@ final class TopicWorkload implements AutoCloseable {
      * @return the total size of the values
      */
     long read() {
-        ReceivedSequences check = new ReceivedSequences();
         try (LoadConsumer consumer = ClientKind.KAFKA.consumer(ConsumerSettings.of(brokers))) {
-            consumer.assignFromBeginning(topics.all());
-            new VerifyingReader(consumer, check, (topic, partition, offset, value) -> {}).readUntil(sent);
-        }
-        if (!check.problem(sent).isEmpty()) {
-            throw new KafkaException("verification failed: " + check.problem(sent));
+            String problem = new VerifyingReader(consumer).readAll(topics, sent);
+            if (!problem.isEmpty()) {
+                throw new KafkaException("verification failed: " + problem);
+            }
         }
         return sent * RECORD_BYTES;
     }
 
-    void delete() throws ExecutionException, InterruptedException, TimeoutException {
+    void delete() {
         topics.delete(admin);
     }
 

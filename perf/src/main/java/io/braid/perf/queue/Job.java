@@ -1,5 +1,6 @@
 package io.braid.perf.queue;
 
+import io.braid.perf.measure.Deliveries;
 import java.nio.ByteBuffer;
 
 /**
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
  */
 record Job(int number, int stream, int sequence, long due) {
     static final int BYTES = 100;
-    static final long UNTIMED = Long.MIN_VALUE;
+    static final long UNTIMED = Deliveries.UNTIMED;
 
     static Job of(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);

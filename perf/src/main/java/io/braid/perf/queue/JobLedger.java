@@ -1,16 +1,13 @@
 package io.braid.perf.queue;
 
+import io.braid.perf.measure.Deliveries;
 import io.braid.perf.measure.ResultLine;
-import java.util.BitSet;
 
 /** Numbers the jobs of one queue, and counts repeated and reordered deliveries. Thread-safe. */
-final class JobLedger {
+final class JobLedger extends Deliveries {
     private final int[] nextWritten;
     private final int[] nextDelivered;
-    private final BitSet seen = new BitSet();
     private int written;
-    private int delivered;
-    private long duplicates;
     private long outOfOrder;
 
     JobLedger(int streams) {
@@ -24,12 +21,9 @@ final class JobLedger {
 
     /** Records a delivery, and returns whether it is the job's first. */
     synchronized boolean onDelivered(Job job) {
-        if (seen.get(job.number())) {
-            duplicates++;
+        if (!add(job.number(), job.due())) {
             return false;
         }
-        seen.set(job.number());
-        delivered++;
         if (job.sequence() != nextDelivered[job.stream()]) {
             outOfOrder++;
         }
@@ -38,15 +32,15 @@ final class JobLedger {
     }
 
     synchronized long pending() {
-        return (long) written - delivered;
+        return written - count();
     }
 
     /** Adds the counts to a line, and returns whether the deliveries were correct. */
     synchronized boolean putInto(ResultLine line, boolean ordered) {
-        line.put("duplicates", duplicates);
+        line.put("duplicates", duplicates());
         if (ordered) {
             line.put("outOfOrder", outOfOrder);
         }
-        return duplicates == 0 && (!ordered || outOfOrder == 0);
+        return duplicates() == 0 && (!ordered || outOfOrder == 0);
     }
 }

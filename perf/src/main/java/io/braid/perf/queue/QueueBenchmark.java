@@ -1,5 +1,6 @@
 package io.braid.perf.queue;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
@@ -8,15 +9,11 @@ import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Option;
@@ -75,7 +72,7 @@ abstract class QueueBenchmark extends PerfCommand {
     private void run(LocalCluster node, Measurement measurement) throws Exception {
         try (node) {
             node.killOnExit().start();
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
+            try (Admin admin = node.brokers().admin();
                     JobWriter writer = new JobWriter(node)) {
                 measurement.run(node, admin, writer);
             }
@@ -87,18 +84,12 @@ abstract class QueueBenchmark extends PerfCommand {
     }
 
     /** Creates a topic, and configures the share group of the same name to read it from the beginning. */
-    final void createQueue(Admin admin, NewTopic topic, Map<String, String> settings)
-            throws ExecutionException, InterruptedException {
+    final void createQueue(Admin admin, NewTopic topic, Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
         all.put("share.auto.offset.reset", "earliest");
         all.putAll(groupSettings);
-        List<AlterConfigOp> changes = new ArrayList<>();
-        all.forEach(
-                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, topic.name()), changes))
-                .all()
-                .get();
-        admin.createTopics(List.of(topic)).all().get();
+        AdminCalls.configure(admin, ConfigResource.Type.GROUP, List.of(topic.name()), all);
+        AdminCalls.create(admin, topic);
     }
 
     final ResultLine line(String broker, int workers) {

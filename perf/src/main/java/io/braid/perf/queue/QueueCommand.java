@@ -179,7 +179,7 @@ public final class QueueCommand extends QueueBenchmark {
         final class Group implements AutoCloseable {
             private final String name = "queue-" + queues++;
             private final QueueLoad load = new QueueLoad(name, partitions, keys, writer);
-            private final Workers workers = new Workers(name, load.ledger(), load::onDelivered);
+            private final Workers workers = new Workers(name, load.ledger(), job -> {});
             private final int size;
             private final boolean ordered;
 

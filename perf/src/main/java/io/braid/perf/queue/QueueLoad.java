@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Loads one queue with records of random keys. Owned by one thread; the workers record latencies. */
+/** Loads one queue with records of random keys. Owned by one thread. */
 final class QueueLoad {
     private static final int FIRST_BACKLOG = 20_000;
     private static final int MAX_BACKLOG = 3_000_000;
@@ -17,7 +17,6 @@ final class QueueLoad {
     private final JobWriter writer;
     private final JobLedger ledger;
     private final SplittableRandom random = new SplittableRandom(1);
-    private volatile LatencyRecorder latencies = new LatencyRecorder();
     private double recordsPerS;
 
     QueueLoad(String topic, int partitions, int keys, JobWriter writer) {
@@ -30,12 +29,6 @@ final class QueueLoad {
 
     JobLedger ledger() {
         return ledger;
-    }
-
-    void onDelivered(Job job) {
-        if (job.due() != Job.UNTIMED) {
-            latencies.record(System.nanoTime() - job.due());
-        }
     }
 
     /** The records that the workers drained, and the resources that this took. */
@@ -76,10 +69,7 @@ final class QueueLoad {
 
     /** Writes at a fixed rate, and returns the latencies from each scheduled write to its delivery. */
     LatencyRecorder atRate(Workers workers, int rate, int seconds) throws IOException, InterruptedException {
-        latencies = new LatencyRecorder();
-        writer.atRate(rate, seconds, this::add);
-        workers.awaitRecords(() -> (long) rate * seconds - latencies.count());
-        return latencies;
+        return workers.measure(writer, rate, seconds, this::add);
     }
 
     private void add(long dueNs) throws IOException, InterruptedException {

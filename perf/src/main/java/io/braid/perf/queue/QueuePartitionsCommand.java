@@ -4,16 +4,17 @@ import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.ShareConsumer;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeMetrics;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 public final class QueuePartitionsCommand extends QueueBenchmark {
     private static final String QUEUE = "wide";
     private static final int MAX_RATIO = 2;
-    private static final long TIMEOUT_MS = 120_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MS = 20;
 
     @Option(
@@ -101,11 +102,6 @@ public final class QueuePartitionsCommand extends QueueBenchmark {
             writer.add(QUEUE, partition, ledger.next(0, Job.UNTIMED));
         }
         writer.flush();
-        for (long waitedMs = 0; ledger.pending() > 0; waitedMs += POLL_MS) {
-            if (waitedMs > TIMEOUT_MS) {
-                throw new KafkaException(ledger.pending() + " records are missing after " + TIMEOUT_MS + " ms");
-            }
-            Thread.sleep(POLL_MS);
-        }
+        Wait.forNone("records are missing", TIMEOUT, POLL_MS, ledger::pending);
     }
 }

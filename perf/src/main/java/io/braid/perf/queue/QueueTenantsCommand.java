@@ -1,19 +1,15 @@
 package io.braid.perf.queue;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -79,7 +75,6 @@ public final class QueueTenantsCommand extends QueueBenchmark {
     private int seconds;
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private volatile LatencyRecorder latencies = new LatencyRecorder();
     private JobLedger ledger;
 
     @Override
@@ -103,7 +98,7 @@ public final class QueueTenantsCommand extends QueueBenchmark {
                 .put("rate", rate);
         createTopics(admin);
         line.put("fillRecordsPerS", deliverFromEveryTopic(node, admin, writer));
-        try (Workers workers = new Workers(VIEW, ledger, this::work)) {
+        try (Workers workers = new Workers(VIEW, ledger, job -> work())) {
             workers.start(node, admin, groupSize, properties);
             log("measuring without a backlog");
             loadOthers(writer, workers);
@@ -130,18 +125,10 @@ public final class QueueTenantsCommand extends QueueBenchmark {
         }
     }
 
-    private void createTopics(Admin admin) throws ExecutionException, InterruptedException {
+    private void createTopics(Admin admin) {
         log("creating " + topics + " topics");
-        for (int from = 0; from < topics; from += TOPICS_PER_REQUEST) {
-            List<NewTopic> some = IntStream.range(from, Math.min(topics, from + TOPICS_PER_REQUEST))
-                    .mapToObj(number -> new NewTopic(topic(number), Optional.of(1), Optional.empty()))
-                    .toList();
-            admin.createTopics(some).all().get();
-        }
-        createQueue(
-                admin,
-                new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of("view.of", PREFIX)),
-                Map.of());
+        AdminCalls.createMissing(admin, topics, TOPICS_PER_REQUEST, this::topic);
+        createQueue(admin, AdminCalls.view(VIEW, PREFIX), Map.of());
     }
 
     /** Returns the records per second, from the first write to the last delivery. */
@@ -161,16 +148,10 @@ public final class QueueTenantsCommand extends QueueBenchmark {
     }
 
     private LatencyRecorder loadOthers(JobWriter writer, Workers workers) throws IOException, InterruptedException {
-        latencies = new LatencyRecorder();
-        writer.atRate(rate, seconds, dueNs -> add(writer, random.nextInt(perTenant(), topics), dueNs));
-        workers.awaitRecords(() -> (long) rate * seconds - latencies.count());
-        return latencies;
+        return workers.measure(writer, rate, seconds, dueNs -> add(writer, random.nextInt(perTenant(), topics), dueNs));
     }
 
-    private void work(Job job) {
-        if (job.due() != Job.UNTIMED) {
-            latencies.record(System.nanoTime() - job.due());
-        }
+    private void work() {
         try {
             TimeUnit.MILLISECONDS.sleep(workMs);
         } catch (InterruptedException e) {

@@ -1,20 +1,21 @@
 package io.braid.perf.queue;
 
+import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.nodes.LocalCluster;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -26,10 +27,8 @@ final class Workers implements AutoCloseable {
     private final String queue;
     private final JobLedger ledger;
     private final Consumer<Job> handler;
-    private final List<Thread> threads = new ArrayList<>();
+    private final Driver driver = new Driver();
     private final ReadWriteLock polling = new ReentrantReadWriteLock(true);
-    private volatile RuntimeException failure;
-    private volatile boolean closed;
 
     /**
      * @param queue the name of both the group and its topic
@@ -42,35 +41,24 @@ final class Workers implements AutoCloseable {
     }
 
     /** Starts the members, and waits until each has partitions. */
-    void start(LocalCluster node, Admin admin, int count, Map<String, String> properties) throws InterruptedException {
+    void start(LocalCluster node, Admin admin, int count, Map<String, String> properties) {
         Map<String, Object> all = new HashMap<>(properties);
         all.putAll(Map.of("bootstrap.servers", node.bootstrap(), "group.id", queue, "enable.metrics.push", "false"));
         for (int i = 0; i < count; i++) {
-            Thread thread = new Thread(() -> work(all), "queue-worker-" + i);
-            threads.add(thread);
-            thread.start();
+            driver.start("queue-worker-" + i, () -> work(all));
         }
-        await("workers have no partitions", POLL.toMillis(), () -> count - assigned(admin));
+        driver.awaitNone("workers have no partitions", STALL, POLL.toMillis(), () -> count - assigned(admin));
     }
 
     private long assigned(Admin admin) {
         try {
-            return admin
-                    .describeShareGroups(List.of(queue))
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join()
-                    .get(queue)
-                    .members()
-                    .stream()
+            var group = AdminCalls.get(admin.describeShareGroups(List.of(queue)).all())
+                    .get(queue);
+            return group.members().stream()
                     .filter(member -> !member.assignment().topicPartitions().isEmpty())
                     .count();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof GroupIdNotFoundException) {
-                return 0;
-            }
-            throw new KafkaException("cannot describe group " + queue, e.getCause());
+        } catch (GroupIdNotFoundException e) {
+            return 0;
         }
     }
 
@@ -78,12 +66,10 @@ final class Workers implements AutoCloseable {
         try (var consumer =
                 new KafkaShareConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(queue));
-            while (!closed) {
+            while (!driver.stopping()) {
                 poll(consumer);
             }
             consumer.commitSync();
-        } catch (RuntimeException e) {
-            failure = e;
         }
     }
 
@@ -111,37 +97,23 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** Waits until no record is missing. Throws if a member fails or the number stops changing. */
-    void awaitRecords(LongSupplier missing) throws InterruptedException {
-        await("records are missing", 2, missing);
+    /** Writes at a fixed rate, and returns the latencies from each scheduled write to its delivery. */
+    LatencyRecorder measure(JobWriter writer, int rate, int seconds, JobWriter.Source source)
+            throws IOException, InterruptedException {
+        LatencyRecorder latencies = new LatencyRecorder();
+        ledger.measureInto(latencies);
+        writer.atRate(rate, seconds, source);
+        awaitRecords(() -> (long) rate * seconds - latencies.count());
+        return latencies;
     }
 
-    private void await(String problem, long intervalMs, LongSupplier remaining) throws InterruptedException {
-        long before = -1;
-        long changedNs = 0;
-        for (long left = remaining.getAsLong(); left > 0 || failure != null; left = remaining.getAsLong()) {
-            if (failure != null) {
-                throw new KafkaException("a worker failed", failure);
-            }
-            if (left != before) {
-                before = left;
-                changedNs = System.nanoTime();
-            } else if (System.nanoTime() - changedNs > STALL.toNanos()) {
-                throw new KafkaException(left + " " + problem + " after " + STALL.toSeconds() + " s without progress");
-            }
-            Thread.sleep(intervalMs);
-        }
+    /** Waits until no record is missing. Throws if a member fails or the number stops changing. */
+    void awaitRecords(LongSupplier missing) {
+        driver.awaitNone("records are missing", STALL, 2, missing);
     }
 
     @Override
     public void close() {
-        closed = true;
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        driver.close();
     }
 }

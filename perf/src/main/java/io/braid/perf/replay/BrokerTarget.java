@@ -1,5 +1,6 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PartitionReadiness;
@@ -7,8 +8,6 @@ import io.braid.perf.measure.ResultLine;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 
 /** A running Braid or Apache Kafka cluster. */
@@ -22,7 +21,7 @@ final class BrokerTarget implements Target {
         this.cluster = cluster;
         topics =
                 new LoadTopics("perf-replay-" + Long.toString(System.nanoTime(), 36), partitions, partitions, replicas);
-        admin = Admin.create(cluster.brokers().forKafka());
+        admin = cluster.brokers().admin();
     }
 
     @Override
@@ -31,7 +30,7 @@ final class BrokerTarget implements Target {
     }
 
     @Override
-    public ResultLine line(String workload) throws ExecutionException, InterruptedException, TimeoutException {
+    public ResultLine line(String workload) {
         return cluster.line(workload, admin);
     }
 
@@ -41,24 +40,19 @@ final class BrokerTarget implements Target {
     }
 
     @Override
-    public List<InetSocketAddress> create() throws ExecutionException, InterruptedException, TimeoutException {
+    public List<InetSocketAddress> create() {
         topics.create(admin);
         created = true;
         PartitionReadiness.await(cluster.brokers(), topics);
-        return admin.describeTopics(List.of(topic())).allTopicNames().get().get(topic()).partitions().stream()
-                .map(info -> new InetSocketAddress(
-                        info.leader().host(), info.leader().port()))
-                .toList();
+        return AdminCalls.leaders(admin, topic());
     }
 
     @Override
-    public void close() throws ExecutionException, TimeoutException {
+    public void close() {
         try {
             if (created) {
                 topics.delete(admin);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } finally {
             admin.close(Duration.ZERO);
         }

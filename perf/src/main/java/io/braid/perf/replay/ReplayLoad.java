@@ -7,8 +7,6 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import picocli.CommandLine.Mixin;
@@ -78,7 +76,7 @@ abstract class ReplayLoad extends PerfCommand {
     void putDetails(ResultLine line) {}
 
     @Override
-    public final Integer call() throws ExecutionException, InterruptedException, TimeoutException {
+    public final Integer call() throws InterruptedException {
         validate();
         RequestShape shape = shape();
         long encodedBytes = (long) partitions * shape.records() * size;
@@ -164,9 +162,7 @@ abstract class ReplayLoad extends PerfCommand {
 
     private void putResults(ResultLine line, Traffic traffic, UsageWindow.Usage usage) {
         long bytes = traffic.records() * size;
-        line.put("records", traffic.records())
-                .put("seconds", usage.seconds())
-                .put("recordsPerS", traffic.records() / usage.seconds())
+        line.putRate(traffic.records(), usage.seconds())
                 .put("requestsPerS", traffic.requests() / usage.seconds())
                 .put("mbPerS", bytes / 1e6 / usage.seconds())
                 .put("wireMbPerS", traffic.wireBytes() / 1e6 / usage.seconds());

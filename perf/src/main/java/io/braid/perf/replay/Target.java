@@ -4,22 +4,20 @@ import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /** A server with one new topic, which {@link #close} deletes. */
 interface Target extends AutoCloseable {
     String topic();
 
     /** Starts a result line that names the server. */
-    ResultLine line(String workload) throws ExecutionException, InterruptedException, TimeoutException;
+    ResultLine line(String workload);
 
     /** Returns the processes whose CPU time is measured. */
     List<Long> pids();
 
     /** Creates the topic, and returns the leader of each partition once all accept writes. */
-    List<InetSocketAddress> create() throws IOException, ExecutionException, InterruptedException, TimeoutException;
+    List<InetSocketAddress> create() throws IOException, InterruptedException;
 
     @Override
-    void close() throws IOException, ExecutionException, TimeoutException;
+    void close() throws IOException;
 }

@@ -6,9 +6,7 @@ import io.braid.perf.routing.StrategyResult.Outcome;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Runs the failure scenarios for one strategy. The cluster is healthy before and after. Blocks. */
 final class FailureRun {
@@ -26,7 +24,7 @@ final class FailureRun {
         this.load = load;
     }
 
-    Map<Event, Outcome> run() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    Map<Event, Outcome> run() throws IOException, InterruptedException {
         cluster.prefer(VICTIM - 1); // One node leads all partitions, so its failure affects every record.
         cluster.electAll();
         Map<Event, Outcome> trouble = new EnumMap<>(Event.class);

@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Measures the routing strategies on a healthy cluster. It alternates between them over several rounds, because JIT
@@ -34,8 +32,7 @@ final class HealthyClusterRun {
     }
 
     /** Returns the medians of all rounds except the first, which is a warm-up. */
-    Map<RoutingMode, Quiet> measure(List<RoutingMode> strategies)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    Map<RoutingMode, Quiet> measure(List<RoutingMode> strategies) throws IOException, InterruptedException {
         Map<RoutingMode, List<Quiet>> all = new EnumMap<>(RoutingMode.class);
         for (int turn = 0; turn <= turns; turn++) {
             for (RoutingMode strategy : strategies) {
@@ -50,8 +47,7 @@ final class HealthyClusterRun {
         return medians;
     }
 
-    private Quiet once(RoutingMode strategy)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    private Quiet once(RoutingMode strategy) throws IOException, InterruptedException {
         double mbPerS;
         try (RoutingClient client = RoutingClient.bulk(cluster, strategy, load)) {
             mbPerS = client.mbPerS(seconds);

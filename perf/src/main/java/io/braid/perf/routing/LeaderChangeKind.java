@@ -2,9 +2,7 @@ package io.braid.perf.routing;
 
 import java.io.IOException;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The method used to change leaders. */
 enum LeaderChangeKind {
@@ -39,7 +37,7 @@ enum LeaderChangeKind {
      * @param pauseMs the pause after each change
      */
     void make(RoutingCluster cluster, int wanted, int firstTurn, long pauseMs)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+            throws IOException, InterruptedException {
         int created = 0;
         for (int turn = firstTurn; created < wanted; turn++) {
             if (this == ELECT) {

@@ -5,11 +5,10 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
+import io.braid.perf.measure.Driver;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** A producer for one routing mode, and the workloads measured with it. Used by one thread; blocks. */
@@ -38,7 +37,7 @@ final class RoutingClient implements AutoCloseable {
 
     /** An action on the cluster while records are being sent. */
     interface ClusterAction {
-        void make() throws IOException, InterruptedException, ExecutionException, TimeoutException;
+        void make() throws IOException, InterruptedException;
     }
 
     /** Creates a client for sending single records at a fixed rate. */
@@ -69,16 +68,12 @@ final class RoutingClient implements AutoCloseable {
     }
 
     /** Sends records at a fixed rate while the action runs. */
-    SteadyLoad during(ClusterAction happening)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    SteadyLoad during(ClusterAction happening) throws IOException, InterruptedException {
         SteadyLoad sending = new SteadyLoad(producer, cluster.topic(), load.partitions(), load.rate(), load.size());
-        Thread sender = new Thread(sending, "routing-load");
-        sender.start();
-        try {
+        try (Driver sender = new Driver()) {
+            sender.repeat("routing-load", number -> sending.send((int) number));
             happening.make();
-        } finally {
-            sending.stop();
-            sender.join();
+            sender.throwIfFailed();
         }
         producer.flush();
         return sending;

@@ -4,11 +4,12 @@ import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.EventLoops;
 import io.braid.client.routing.PlacedTopic;
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
@@ -21,13 +22,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 
@@ -40,7 +40,6 @@ final class RoutingCluster implements AutoCloseable {
     private static final Duration COMMAND = Duration.ofMinutes(1);
 
     private final LocalCluster nodes;
-    private final Path command;
     private final int partitions;
     /** Additional start arguments per node. */
     private final Map<Integer, List<String>> more;
@@ -49,8 +48,7 @@ final class RoutingCluster implements AutoCloseable {
     private LoadTopics topics;
     private Map<Integer, List<Integer>> partitionsByShard = Map.of();
 
-    private RoutingCluster(Path command, int partitions, LocalCluster nodes, Map<Integer, List<String>> more) {
-        this.command = command;
+    private RoutingCluster(int partitions, LocalCluster nodes, Map<Integer, List<String>> more) {
         this.partitions = partitions;
         this.nodes = nodes.killOnExit();
         this.more = more;
@@ -62,17 +60,12 @@ final class RoutingCluster implements AutoCloseable {
      * @param directory the directory for data and logs
      */
     static RoutingCluster of(Path directory, String heap, int partitions) throws IOException {
-        Path command = BraidNodes.command();
         return new RoutingCluster(
-                command,
-                partitions,
-                BraidNodes.withGateways(setup(command, directory, NODES, heap), Ports.free(NODES)),
-                Map.of());
+                partitions, BraidNodes.withGateways(setup(directory, NODES, heap), Ports.free(NODES)), Map.of());
     }
 
     /** Creates three brokers and a separate controller, which can fail independently. */
     static RoutingCluster withSeparateController(Path directory, String heap, int partitions) throws IOException {
-        Path command = BraidNodes.command();
         Ports ports = Ports.free(CONTROLLER);
         String voters = "controller.quorum.voters=" + BraidNodes.voters(ports, List.of(CONTROLLER));
         Map<Integer, List<String>> more = new HashMap<>();
@@ -80,29 +73,26 @@ final class RoutingCluster implements AutoCloseable {
             String role = node == CONTROLLER ? "controller" : "broker";
             more.put(node, List.of("--set", "process.roles=" + role, "--set", voters));
         }
-        return new RoutingCluster(
-                command, partitions, BraidNodes.withGateways(setup(command, directory, CONTROLLER, heap), ports), more);
+        return new RoutingCluster(partitions, BraidNodes.withGateways(setup(directory, CONTROLLER, heap), ports), more);
     }
 
-    private static BraidNodes.Setup setup(Path command, Path directory, int nodes, String heap) {
+    private static BraidNodes.Setup setup(Path directory, int nodes, String heap) throws IOException {
         // Leaders must change only on request.
-        return new BraidNodes.Setup(command, directory, nodes, heap, Map.of("auto.leader.rebalance.enable", "false"));
+        return new BraidNodes.Setup(
+                BraidNodes.command(), directory, nodes, heap, Map.of("auto.leader.rebalance.enable", "false"));
     }
 
     /** Starts the nodes, creates the topic and determines the shard of each partition. */
-    void start() throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    void start() throws IOException, InterruptedException {
         for (int node = 1; node <= nodes.size(); node++) {
             launch(node);
         }
         for (int node = 1; node <= nodes.size(); node++) {
-            if (!nodes.awaitReady(node, START)) {
-                throw new IOException("node " + node + " did not become ready; see " + nodes.log(node));
-            }
+            nodes.requireReady(node, START);
         }
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", "braid-perf-admin"));
         topics = new LoadTopics("routing", partitions, partitions, NODES);
-        topics.create(admin);
-        PartitionReadiness.await(Brokers.at(bootstrap()), topics);
+        topics.createReady(admin, Brokers.at(bootstrap()));
         partitionsByShard = partitionsByShard();
     }
 
@@ -110,13 +100,15 @@ final class RoutingCluster implements AutoCloseable {
         nodes.launch(node, more.getOrDefault(node, List.of()));
     }
 
-    private Map<Integer, List<Integer>> partitionsByShard()
-            throws InterruptedException, ExecutionException, TimeoutException {
+    private Map<Integer, List<Integer>> partitionsByShard() {
         Map<Integer, List<Integer>> found = new HashMap<>();
         try (EventLoops loops = EventLoops.own();
                 ClusterClient client = ClusterClient.open(
                         ClientConfig.builder(bootstrap()).eventLoops(loops).build())) {
-            PlacedTopic placed = (PlacedTopic) client.use(topic()).get(CALL_SECONDS, TimeUnit.SECONDS);
+            PlacedTopic placed = (PlacedTopic) client.use(topic())
+                    .copy()
+                    .orTimeout(CALL_SECONDS, TimeUnit.SECONDS)
+                    .join();
             for (int partition = 0; partition < partitions; partition++) {
                 found.computeIfAbsent(placed.shardOf(partition), shard -> new ArrayList<>())
                         .add(partition);
@@ -169,14 +161,14 @@ final class RoutingCluster implements AutoCloseable {
      * @param turn selects the node; consecutive values select consecutive nodes
      */
     void prefer(int turn) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(command.toString(), "shards", "move"));
+        List<String> line = new ArrayList<>(List.of("shards", "move"));
         partitionsByShard.keySet().forEach(shard -> line.add(Integer.toString(shard)));
         String to = IntStream.range(0, NODES)
                 .mapToObj(i -> Integer.toString(1 + (turn + i) % NODES))
                 .reduce((a, b) -> a + "," + b)
                 .orElseThrow();
         line.addAll(List.of("--to", to, "--bootstrap", bootstrap()));
-        Commands.Outcome outcome = Commands.run(COMMAND, line, Map.of("BRAID_BUILD", "off"));
+        Commands.Outcome outcome = BraidNodes.run(COMMAND, line);
         if (!outcome.ok()) {
             throw new IOException("cannot move the shards to " + to + ": " + outcome.output());
         }
@@ -190,21 +182,18 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     /** Elects the preferred leader of a partition's shard. Returns false if it was already the leader. */
-    boolean elect(int partition) throws InterruptedException, ExecutionException, TimeoutException {
+    boolean elect(int partition) {
         TopicPartition at = new TopicPartition(topic(), partition);
-        Throwable error = admin.electLeaders(ElectionType.PREFERRED, Set.of(at))
-                .partitions()
-                .get(CALL_SECONDS, TimeUnit.SECONDS)
-                .get(at)
-                .orElse(null);
+        var elected = admin.electLeaders(ElectionType.PREFERRED, Set.of(at));
+        Throwable error = AdminCalls.get(elected.partitions()).get(at).orElse(null);
         if (error == null || error instanceof ElectionNotNeededException) {
             return error == null;
         }
-        throw new ExecutionException(error);
+        throw new KafkaException("cannot elect a leader for " + at, error);
     }
 
     /** Elects the preferred leader of every shard. */
-    void electAll() throws InterruptedException, ExecutionException, TimeoutException {
+    void electAll() {
         for (int partition : onePartitionOfEachShard()) {
             elect(partition);
         }
@@ -215,9 +204,7 @@ final class RoutingCluster implements AutoCloseable {
         nodes.kill(CONTROLLER);
         TimeUnit.MILLISECONDS.sleep(ms);
         launch(CONTROLLER);
-        if (!nodes.awaitReady(CONTROLLER, START)) {
-            throw new IOException("the controller did not restart; see " + nodes.log(CONTROLLER));
-        }
+        nodes.requireReady(CONTROLLER, START);
     }
 
     /** Sends SIGTERM, so that the node hands over leadership before it exits. */
@@ -231,28 +218,14 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     /** Restarts a node and waits until it is in every ISR. */
-    void restart(int node) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    void restart(int node) throws IOException, InterruptedException {
         launch(node);
-        if (!nodes.awaitReady(node, START)) {
-            throw new IOException("node " + node + " did not restart; see " + nodes.log(node));
-        }
-        long deadlineNs = System.nanoTime() + START.toNanos();
-        while (!allInSync()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new IOException("node " + node + " restarted but is still not in sync after " + START);
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        nodes.requireReady(node, START);
+        Wait.orFail("node " + node + " is still not in sync", START, 100, this::allInSync);
     }
 
-    private boolean allInSync() throws InterruptedException, ExecutionException, TimeoutException {
-        return admin
-                .describeTopics(Set.of(topic()))
-                .allTopicNames()
-                .get(CALL_SECONDS, TimeUnit.SECONDS)
-                .get(topic())
-                .partitions()
-                .stream()
+    private boolean allInSync() {
+        return AdminCalls.partitions(admin, topic()).stream()
                 .allMatch(partition -> partition.isr().size() == NODES);
     }
 

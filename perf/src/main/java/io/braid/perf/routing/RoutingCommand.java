@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import picocli.CommandLine.Command;
@@ -74,7 +72,7 @@ public final class RoutingCommand extends RoutingExperiment {
     private int warmUpSeconds;
 
     @Override
-    boolean run(Path directory) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    boolean run(Path directory) throws IOException, InterruptedException {
         require(changes >= 1 && partitions >= 1 && rate >= 1, "--changes, --partitions and --rate must be at least 1");
         require(
                 pauseMs >= 0 && intervalMs >= 1 && warmUpSeconds >= 0 && size >= 0,
@@ -101,7 +99,7 @@ public final class RoutingCommand extends RoutingExperiment {
     }
 
     private RoutingComparison run(RoutingCluster cluster, RoutingMode way, LeaderChangeKind how, int turn)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+            throws IOException, InterruptedException {
         log("" + way.text() + ", " + changes + " x " + how.text());
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         EpochArrivalTimes arrivals = new EpochArrivalTimes(cluster.topic(), partitions);

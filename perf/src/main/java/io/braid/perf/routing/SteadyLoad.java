@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Sends records round-robin to a topic's partitions at a fixed rate, and records each latency from the scheduled time
  * to the acknowledgment. One thread sends; the producer's thread completes the sends.
  */
-final class SteadyLoad implements Runnable, Latencies {
+final class SteadyLoad implements Latencies {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final Producer<byte[], byte[]> producer;
@@ -20,7 +20,6 @@ final class SteadyLoad implements Runnable, Latencies {
     private final byte[] value;
     private final long startMs;
     private final AtomicInteger failed = new AtomicInteger();
-    private volatile boolean stopped;
     private long[] latencyNs = new long[1 << 16]; // Indexed by record number; 0 until acknowledged.
     private int sent;
 
@@ -33,20 +32,17 @@ final class SteadyLoad implements Runnable, Latencies {
         this.value = new byte[size];
     }
 
-    @Override
-    public void run() {
-        for (int number = 0; !stopped; number++) {
-            long dueNs = schedule.await(number);
-            int index = number;
-            grow(number);
-            producer.send(new ProducerRecord<>(topic, number % partitions, null, value), (metadata, failure) -> {
-                if (failure == null) {
-                    acknowledged(index, System.nanoTime() - dueNs);
-                } else {
-                    failed.incrementAndGet();
-                }
-            });
-        }
+    /** Sends a record when it is due. */
+    void send(int number) {
+        long dueNs = schedule.await(number);
+        grow(number);
+        producer.send(new ProducerRecord<>(topic, number % partitions, null, value), (metadata, failure) -> {
+            if (failure == null) {
+                acknowledged(number, System.nanoTime() - dueNs);
+            } else {
+                failed.incrementAndGet();
+            }
+        });
     }
 
     private synchronized void grow(int number) {
@@ -58,10 +54,6 @@ final class SteadyLoad implements Runnable, Latencies {
 
     private synchronized void acknowledged(int index, long tookNs) {
         latencyNs[index] = tookNs;
-    }
-
-    void stop() {
-        stopped = true;
     }
 
     @Override

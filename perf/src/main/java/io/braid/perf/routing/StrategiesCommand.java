@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -50,7 +48,7 @@ final class StrategiesCommand extends RoutingExperiment {
     private int rate;
 
     @Override
-    boolean run(Path directory) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    boolean run(Path directory) throws IOException, InterruptedException {
         require(
                 seconds >= 1 && turns >= 1 && partitions >= 1 && rate >= 1 && size >= 1,
                 "--seconds, --turns, --partitions, --rate and --size must be at least 1");

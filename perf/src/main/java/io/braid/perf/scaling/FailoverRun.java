@@ -1,12 +1,12 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.LocalCluster;
@@ -18,14 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * Kills one or two of three nodes while some partitions are under a steady load and many others are idle. Measures the
@@ -79,16 +76,17 @@ final class FailoverRun {
      */
     Void run(int partitions, ResultLine line) throws Exception {
         LoadTopics topic = new LoadTopics("failover", plan.loaded(), plan.loaded(), REPLICAS);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap()))) {
+        try (Admin admin = nodes.brokers().admin()) {
             if (partitions > 0) {
                 LoadTopics idle = new LoadTopics("idle", partitions, plan.perTopic(), REPLICAS);
                 idle.create(admin, created -> progress.accept(created + " partitions created"));
                 Probe.run(nodes.bootstrap(), List.of(idle), 100, TIMEOUT, new Random(1));
             }
-            topic.create(admin);
-            PartitionReadiness.await(Brokers.at(nodes.bootstrap()), topic);
-            Map<Integer, Integer> leaders = leaders(admin, topic.topic(0));
-            int controller = controllerLeader(admin);
+            topic.createReady(admin, Brokers.at(nodes.bootstrap()));
+            Map<Integer, Integer> leaders = new HashMap<>();
+            AdminCalls.partitions(admin, topic.topic(0))
+                    .forEach(info -> leaders.put(info.partition(), info.leader().id()));
+            int controller = AdminCalls.activeController(admin);
             int victim = plan.killsController() ? controller : victim(leaders, controller);
             line.put("loadedPartitions", plan.loaded())
                     .put("replicas", REPLICAS)
@@ -112,26 +110,6 @@ final class FailoverRun {
                 .map(i -> (first - 1 + i) % nodes + 1)
                 .boxed()
                 .toList();
-    }
-
-    private static Map<Integer, Integer> leaders(Admin admin, String topic)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        Map<Integer, Integer> leaders = new HashMap<>();
-        for (TopicPartitionInfo partition : admin.describeTopics(List.of(topic))
-                .allTopicNames()
-                .get(60, TimeUnit.SECONDS)
-                .get(topic)
-                .partitions()) {
-            leaders.put(partition.partition(), partition.leader().id());
-        }
-        return leaders;
-    }
-
-    private static int controllerLeader(Admin admin) throws ExecutionException, InterruptedException, TimeoutException {
-        return admin.describeMetadataQuorum()
-                .quorumInfo()
-                .get(60, TimeUnit.SECONDS)
-                .leaderId();
     }
 
     /**

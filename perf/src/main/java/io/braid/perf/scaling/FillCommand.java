@@ -15,10 +15,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -135,10 +132,8 @@ public final class FillCommand extends PerfCommand {
     }
 
     private void fill(LocalCluster node, FillPlan plan, int times, String step)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
-            plan.topics().create(admin);
-        }
+            throws IOException, InterruptedException {
+        plan.topics().create(node.brokers());
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         new Filler(node.address(NODE), plan).fill(0, times);
         long ms = Math.max(1, (long) timer.elapsedMs());

@@ -1,16 +1,13 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * Kills nodes together and later restarts them together. Owned by one thread; background threads wait for readiness.
@@ -18,20 +15,14 @@ import java.util.concurrent.Future;
 final class Outage implements AutoCloseable {
     private final LocalCluster nodes;
     private final List<Integer> victims;
-    private final ExecutorService waiting = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "awaits-node");
-        thread.setDaemon(true);
-        return thread;
-    });
-    private final List<Future<Served>> served = new ArrayList<>();
-    private long launchedNs;
+    private final Driver waiting = new Driver();
+    private final LongAccumulator readyNs = new LongAccumulator(Math::max, Long.MIN_VALUE);
 
-    /**
-     * The outcome of a restart.
-     *
-     * @param cpuMs the CPU time that the process used until it was ready
-     */
-    private record Served(boolean serves, long atNs, long cpuMs) {}
+    /** The most CPU time that a restarted process used until it was ready. */
+    private final LongAccumulator cpuMs = new LongAccumulator(Math::max, 0);
+
+    private volatile boolean failed;
+    private long launchedNs;
 
     Outage(LocalCluster nodes, List<Integer> victims) {
         this.nodes = nodes;
@@ -49,39 +40,32 @@ final class Outage implements AutoCloseable {
         launchedNs = System.nanoTime();
         for (int node : victims) {
             nodes.launch(node);
-            served.add(waiting.submit(() -> await(node, timeout)));
+            waiting.start("awaits-node", () -> await(node, timeout));
         }
     }
 
-    private Served await(int node, Duration timeout) throws InterruptedException {
-        boolean serves = nodes.awaitReady(node, timeout);
-        return new Served(serves, System.nanoTime(), ProcessStats.cpuMs(nodes.pid(node)));
+    private void await(int node, Duration timeout) throws InterruptedException {
+        if (!nodes.awaitReady(node, timeout)) {
+            failed = true;
+        }
+        readyNs.accumulate(System.nanoTime());
+        cpuMs.accumulate(ProcessStats.cpuMs(nodes.pid(node)));
     }
 
     /** Adds the time until the last node was ready, and from then until every partition accepted a write. */
-    void report(FirstWrites writes, ResultLine line) throws InterruptedException {
-        long lastNs = launchedNs;
-        long cpuMs = 0;
-        for (Future<Served> each : served) {
-            try {
-                Served one = each.get();
-                if (!one.serves()) {
-                    line.put("stopped", "a restarted node did not become ready");
-                    return;
-                }
-                lastNs = Math.max(lastNs, one.atNs());
-                cpuMs = Math.max(cpuMs, one.cpuMs());
-            } catch (ExecutionException e) {
-                throw new IllegalStateException(e.getCause());
-            }
+    void report(FirstWrites writes, ResultLine line) {
+        waiting.finish();
+        if (failed) {
+            line.put("stopped", "a restarted node did not become ready");
+            return;
         }
-        line.put("readyMs", (lastNs - launchedNs) / 1e6)
-                .put("readyCpuMs", cpuMs)
-                .put("allWrittenAfterReadyMs", writes.allAfterMs(lastNs));
+        line.put("readyMs", (readyNs.get() - launchedNs) / 1e6)
+                .put("readyCpuMs", cpuMs.get())
+                .put("allWrittenAfterReadyMs", writes.allAfterMs(readyNs.get()));
     }
 
     @Override
     public void close() {
-        waiting.shutdownNow();
+        waiting.interrupt();
     }
 }

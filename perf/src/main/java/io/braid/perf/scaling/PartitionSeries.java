@@ -1,5 +1,6 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
@@ -15,11 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -117,32 +114,23 @@ final class PartitionSeries {
         step(time, "creating partitions", () -> create(topics, before, created, line));
         filled.add(new Filled(fill));
         step(time, "writing a record to every partition", () -> fill(fill, line));
-        step(time, "describing all topics", () -> {
-            MetadataProbe.describe(node.address(NODE), line);
-            return null;
-        });
+        step(time, "describing all topics", () -> MetadataProbe.describe(node.address(NODE), line));
         step(time, "measuring", () -> measure(count, line));
         if (plan.restarts()) {
             step(time, "restarting after a clean stop", () -> restart("clean", line, stopping(line)));
             step(time, "writing again", this::writeAgain);
-            step(
-                    time,
-                    "restarting after kill -9",
-                    () -> restart("killed", line, () -> {
-                        node.kill(NODE);
-                        return null;
-                    }));
+            step(time, "restarting after kill -9", () -> restart("killed", line, () -> node.kill(NODE)));
         }
     }
 
-    private <T> void step(TimeLimit time, String name, Callable<T> work) throws StepFailed, InterruptedException {
+    private void step(TimeLimit time, String name, Driver.Task work) throws StepFailed, InterruptedException {
         long startedNs = System.nanoTime();
-        time.within(name, work);
+        time.run(name, work);
         progress.accept(String.format("%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
     }
 
-    private Void create(LoadTopics topics, int before, AtomicInteger made, ResultLine line) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
+    private void create(LoadTopics topics, int before, AtomicInteger made, ResultLine line) throws Exception {
+        try (Admin admin = node.brokers().admin()) {
             long logBefore = MetadataProbe.logEnd(admin);
             NodeTimer timer = new NodeTimer(node.pid(NODE));
             topics.create(admin, created -> made.set(before + created));
@@ -156,11 +144,10 @@ final class PartitionSeries {
                 line.put("metadataRecords", logAfter - logBefore);
             }
         }
-        return null;
     }
 
     /** Writes one record to every partition, and reports the timing of the attempt that succeeded. */
-    private Void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
+    private void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         AtomicInteger attempts = new AtomicInteger(1);
         new Filler(node.address(NODE), fill).fillWhenReady(0, limit(), () -> {
@@ -172,31 +159,27 @@ final class PartitionSeries {
                 .put("fillRecordsPerS", fill.partitions() / ms * 1000)
                 .put("fillCpuMs", timer.cpuMs())
                 .put("fillAttempts", attempts.get());
-        return null;
     }
 
-    private Void writeAgain() throws IOException, InterruptedException {
+    private void writeAgain() throws IOException, InterruptedException {
         for (Filled one : filled) {
             new Filler(node.address(NODE), one.plan).fill(one.rounds++, 1);
         }
-        return null;
     }
 
-    private Void measure(int count, ResultLine line) throws IOException, InterruptedException {
+    private void measure(int count, ResultLine line) throws IOException, InterruptedException {
         long heap = ProcessStats.heapAfterGc(node.pid(NODE));
         line.put("heapAfterGcBytes", heap)
                 .put("heapBytesPerPartition", (double) (heap - heapEmptyBytes) / count)
                 .putAll(ProcessStats.process(node.pid(NODE)));
         DiskUse.putInto(line, node.data(NODE));
-        return null;
     }
 
-    private Callable<Void> stopping(ResultLine line) {
+    private Driver.Task stopping(ResultLine line) {
         return () -> {
             long startedNs = System.nanoTime();
             node.stop(NODE);
             line.put("cleanStopMs", msSince(startedNs));
-            return null;
         };
     }
 
@@ -205,31 +188,22 @@ final class PartitionSeries {
      *
      * @param name the prefix of the field names
      */
-    private Void restart(String name, ResultLine line, Callable<Void> end) throws Exception {
-        end.call();
+    private void restart(String name, ResultLine line, Driver.Task end) throws Exception {
+        end.run();
         long startedNs = System.nanoTime();
         List<LoadTopics> topics = filled.stream().map(Filled::topics).toList();
-        FutureTask<Void> probe = new FutureTask<>(() -> {
-            Probe.run(node.bootstrap(), topics, PROBES_AFTER_START, limit(), random);
-            return null;
-        });
-        Thread prober = new Thread(probe, "probe");
-        prober.setDaemon(true);
         node.launch(NODE);
-        prober.start();
-        if (!node.awaitReady(NODE, limit())) {
-            probe.cancel(true);
-            throw new IOException("the node did not become ready");
-        }
-        line.put(name + "ReadyLineMs", msSince(startedNs));
+        Driver probe = new Driver()
+                .start("probe", () -> Probe.run(node.bootstrap(), topics, PROBES_AFTER_START, limit(), random));
         try {
-            probe.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+            node.requireReady(NODE, limit());
+            line.put(name + "ReadyLineMs", msSince(startedNs));
+            probe.finish();
+        } finally {
+            probe.interrupt();
         }
         line.put(name + "ReadyMs", msSince(startedNs)).put(name + "CpuMs", ProcessStats.cpuMs(node.pid(NODE)));
         line.put("rssAfterStartBytes", ProcessStats.process(node.pid(NODE)).getOrDefault("rssBytes", 0L));
-        return null;
     }
 
     private Duration limit() {

@@ -1,25 +1,19 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.BrokerOptions;
+import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.CoordinatorCommand;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf transactions ends}: measures transaction latency. */
@@ -27,12 +21,9 @@ import picocli.CommandLine.Option;
         name = "ends",
         description = "Run transactions sequentially on one producer and time each from its start until the commit"
                 + " returns.")
-final class EndsCommand extends PerfCommand {
+final class EndsCommand extends CoordinatorCommand {
     private static final Set<TransactionState> UNENDED =
             Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
-
-    @Mixin
-    private BrokerOptions options;
 
     @Option(
             names = "--records",
@@ -82,49 +73,34 @@ final class EndsCommand extends PerfCommand {
         require(
                 records >= 1 && partitions >= 1 && perTopic >= 1 && replicas >= 1 && seconds >= 1 && warmUpSeconds >= 0,
                 "counts and --seconds must be positive; the warm-up must not be negative");
-        String run = "transactions-" + Long.toString(System.nanoTime(), 36);
-        LoadTopics topics = new LoadTopics(run, partitions, Math.min(perTopic, partitions), replicas);
-        Map<String, Object> client = options.brokers().forKafka();
-        try (Admin admin = Admin.create(client)) {
-            ResultLine line = options.line("transactions-ends", admin)
-                    .put("records", records)
-                    .put("partitions", partitions)
-                    .put("replicas", replicas);
-            topics.create(admin);
-            PartitionReadiness.await(options.brokers(), topics);
-            client.put("transactional.id", run);
-            try (KafkaProducer<byte[], byte[]> producer =
-                    new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
-                producer.initTransactions();
-                run(producer, topics, admin, run, warmUpSeconds, false);
-                UsageWindow window = UsageWindow.start(options.pids());
-                run(producer, topics, admin, run, seconds, true);
-                UsageWindow.Usage usage = window.stop();
-                line.put("seconds", usage.seconds())
-                        .put("transactions", committed.count())
-                        .put("transactionsPerS", committed.count() / usage.seconds())
-                        .put("cpuMsPerTransaction", usage.brokerCpuSeconds() * 1e3 / committed.count())
-                        .put("clientCpuMsPerTransaction", usage.clientCpuSeconds() * 1e3 / committed.count());
-            }
-            topics.delete(admin);
-            committed.putInto(line, "");
-            if (awaitEnd) {
-                ended.putInto(line, "ended");
-            }
-            print(line);
-            return 0;
+        return report(this::measure);
+    }
+
+    private boolean measure(ResultLine line) throws Exception {
+        line.put("records", records).put("partitions", partitions).put("replicas", replicas);
+        LoadTopics topics = createTopics(partitions, Math.min(perTopic, partitions), replicas);
+        try (var producer = options.brokers().producer(Map.of("transactional.id", run))) {
+            producer.initTransactions();
+            transact(producer, topics, warmUpSeconds, false);
+            UsageWindow window = UsageWindow.start(options.pids());
+            transact(producer, topics, seconds, true);
+            UsageWindow.Usage usage = window.stop();
+            line.put("seconds", usage.seconds())
+                    .put("transactions", committed.count())
+                    .put("transactionsPerS", committed.count() / usage.seconds())
+                    .put("cpuMsPerTransaction", usage.brokerCpuSeconds() * 1e3 / committed.count())
+                    .put("clientCpuMsPerTransaction", usage.clientCpuSeconds() * 1e3 / committed.count());
         }
+        committed.putInto(line, "");
+        if (awaitEnd) {
+            ended.putInto(line, "ended");
+        }
+        return true;
     }
 
     /** Runs transactions for the given time, and at least one. */
-    private void run(
-            KafkaProducer<byte[], byte[]> producer,
-            LoadTopics topics,
-            Admin admin,
-            String id,
-            int forSeconds,
-            boolean counts)
-            throws ExecutionException, InterruptedException, TimeoutException {
+    private void transact(KafkaProducer<byte[], byte[]> producer, LoadTopics topics, int forSeconds, boolean counts)
+            throws InterruptedException {
         byte[] value = new byte[size];
         long untilNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(forSeconds);
         do {
@@ -137,7 +113,7 @@ final class EndsCommand extends PerfCommand {
             }
             producer.commitTransaction(); // Throws if a record failed.
             long committedNs = System.nanoTime();
-            while (awaitEnd && !hasEnded(admin, id)) {
+            while (awaitEnd && !hasEnded()) {
                 TimeUnit.MILLISECONDS.sleep(1);
             }
             if (counts) {
@@ -147,13 +123,9 @@ final class EndsCommand extends PerfCommand {
         } while (System.nanoTime() - untilNs < 0);
     }
 
-    private static boolean hasEnded(Admin admin, String id)
-            throws ExecutionException, InterruptedException, TimeoutException {
-        return admin
-                .listTransactions(new ListTransactionsOptions().filterStates(UNENDED))
-                .all()
-                .get(60, TimeUnit.SECONDS)
-                .stream()
-                .noneMatch(one -> one.transactionalId().equals(id));
+    private boolean hasEnded() {
+        var unended = admin.listTransactions(new ListTransactionsOptions().filterStates(UNENDED));
+        return AdminCalls.get(unended.all()).stream()
+                .noneMatch(one -> one.transactionalId().equals(run));
     }
 }

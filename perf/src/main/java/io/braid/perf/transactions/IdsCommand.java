@@ -1,26 +1,19 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.BrokerOptions;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.CoordinatorCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf transactions ids}: measures the cost of idle transactional ids. */
@@ -28,15 +21,10 @@ import picocli.CommandLine.Option;
         name = "ids",
         description = "Initialize many transactional ids on a single-broker cluster, using raw requests over one"
                 + " connection. With --pid, reports their heap usage.")
-final class IdsCommand extends PerfCommand {
-    private static final short FIND_VERSION = 4;
+final class IdsCommand extends CoordinatorCommand {
     private static final short INIT_VERSION = 4;
-    private static final byte TRANSACTION = 1;
     private static final int TIMEOUT_MS = 60_000;
     private static final int IN_FLIGHT = 64;
-
-    @Mixin
-    private BrokerOptions options;
 
     @Option(
             names = "--ids",
@@ -47,39 +35,18 @@ final class IdsCommand extends PerfCommand {
     @Override
     public Integer call() throws Exception {
         require(ids >= 1, "--ids must be at least 1");
-        String run = "ids-" + Long.toString(System.nanoTime(), 36) + "-";
-        Map<String, Object> client = options.brokers().forKafka();
-        try (Admin admin = Admin.create(client);
-                Connection connection = new Connection(options.address(spec), options.brokers())) {
-            ResultLine line = options.line("transactions-ids", admin).put("ids", ids);
-            awaitCoordinator(connection, run);
-            initialize(connection, run + "first-", Math.min(ids, IN_FLIGHT));
-            Optional<Long> before = options.heapAfterGc();
-            long startNs = System.nanoTime();
-            initialize(connection, run, ids);
-            line.put("idsPerS", ids / ((System.nanoTime() - startNs) / 1e9));
-            Optional<Long> after = options.heapAfterGc();
-            if (before.isPresent() && after.isPresent()) {
-                line.put("heapBytesPerId", (double) (after.get() - before.get()) / ids);
-            }
-            print(line);
-            return 0;
-        }
+        return report(this::measure);
     }
 
-    /** Waits for a coordinator. The first lookup creates the transaction state topic. */
-    private static void awaitCoordinator(Connection connection, String run) throws IOException, InterruptedException {
-        Errors error;
-        do {
-            connection.send(
-                    ApiKeys.FIND_COORDINATOR,
-                    FIND_VERSION,
-                    new FindCoordinatorRequestData().setKeyType(TRANSACTION).setCoordinatorKeys(List.of(run)));
-            FindCoordinatorResponseData response = new FindCoordinatorResponseData(
-                    new ByteBufferAccessor(connection.receive(ApiKeys.FIND_COORDINATOR, FIND_VERSION)), FIND_VERSION);
-            error = Errors.forCode(response.coordinators().get(0).errorCode());
-            TimeUnit.MILLISECONDS.sleep(50);
-        } while (error != Errors.NONE);
+    private boolean measure(ResultLine line) throws Exception {
+        try (Connection connection = new Connection(options.address(spec), options.brokers())) {
+            connection.awaitCoordinators(CoordinatorType.TRANSACTION, List.of(run));
+            initialize(connection, run + "-first-", Math.min(ids, IN_FLIGHT));
+            line.put("ids", ids);
+            double seconds = timeWithHeap(line, "heapBytesPerId", ids, () -> initialize(connection, run + "-", ids));
+            line.put("idsPerS", ids / seconds);
+            return true;
+        }
     }
 
     private static void initialize(Connection connection, String run, int count) throws IOException {

@@ -1,31 +1,23 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.BrokerOptions;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.CoordinatorCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf transactions steady}: measures the throughput cost of transactions. */
 @Command(
         name = "steady",
         description = "Produce at full speed and commit at a fixed interval. Prints one JSON line per interval.")
-final class SteadyCommand extends PerfCommand {
-
-    @Mixin
-    private BrokerOptions options;
+final class SteadyCommand extends CoordinatorCommand {
 
     @Option(
             names = "--commit-every",
@@ -80,50 +72,37 @@ final class SteadyCommand extends PerfCommand {
                 "counts and --seconds must be positive; the warm-up and intervals must not be negative");
         for (int rep = 0; rep < reps; rep++) {
             for (int intervalMs : intervalsMs) {
-                measure(intervalMs);
+                report(line -> measure(line, intervalMs));
             }
         }
         return failed.sum() == 0 ? 0 : 1;
     }
 
-    private void measure(int intervalMs) throws Exception {
-        String run = "steady-" + Long.toString(System.nanoTime(), 36);
-        LoadTopics topics = new LoadTopics(run, partitions, partitions, replicas);
-        Map<String, Object> client = options.brokers().forKafka();
-        try (Admin admin = Admin.create(client)) {
-            ResultLine line = options.line("transactions-steady", admin)
-                    .put("commitEveryMs", intervalMs)
-                    .put("partitions", partitions)
-                    .put("replicas", replicas)
-                    .put("size", size);
-            topics.create(admin);
-            PartitionReadiness.await(options.brokers(), topics);
-            client.put("batch.size", batch);
-            client.put("buffer.memory", 64 << 20);
-            if (intervalMs > 0) {
-                client.put("transactional.id", run);
-            }
-            try (KafkaProducer<byte[], byte[]> producer =
-                    new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
-                if (intervalMs > 0) {
-                    producer.initTransactions();
-                }
-                send(producer, topics.topic(0), intervalMs, warmUpSeconds);
-                acknowledged.reset();
-                UsageWindow window = UsageWindow.start(options.pids());
-                long transactions = send(producer, topics.topic(0), intervalMs, seconds);
-                UsageWindow.Usage usage = window.stop();
-                long records = acknowledged.sum();
-                line.put("seconds", usage.seconds())
-                        .put("transactions", transactions)
-                        .put("records", records)
-                        .put("recordsPerS", records / usage.seconds())
-                        .put("mbPerS", records * (double) size / 1e6 / usage.seconds());
-                usage.putInto(line, records, records * size);
-            }
-            topics.delete(admin);
-            line.put("failed", failed.sum()).print(out());
+    private boolean measure(ResultLine line, int intervalMs) {
+        line.put("commitEveryMs", intervalMs)
+                .put("partitions", partitions)
+                .put("replicas", replicas)
+                .put("size", size);
+        String topic = createTopics(partitions, partitions, replicas).topic(0);
+        Map<String, Object> settings = new HashMap<>(Map.of("batch.size", batch, "buffer.memory", 64 << 20));
+        if (intervalMs > 0) {
+            settings.put("transactional.id", run);
         }
+        try (var producer = options.brokers().producer(settings)) {
+            if (intervalMs > 0) {
+                producer.initTransactions();
+            }
+            send(producer, topic, intervalMs, warmUpSeconds);
+            acknowledged.reset();
+            UsageWindow window = UsageWindow.start(options.pids());
+            line.put("transactions", send(producer, topic, intervalMs, seconds));
+            UsageWindow.Usage usage = window.stop();
+            long records = acknowledged.sum();
+            line.putRate(records, usage.seconds()).put("mbPerS", records * (double) size / 1e6 / usage.seconds());
+            usage.putInto(line, records, records * size);
+        }
+        line.put("failed", failed.sum());
+        return failed.sum() == 0;
     }
 
     /** Sends for the given time, waits for all acknowledgments, and returns the number of transactions. */

@@ -1,24 +1,20 @@
 package io.braid.perf.view;
 
+import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientMemory;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Consumes a given number of records from the beginning with a new kafka-clients group, using one thread per member.
@@ -36,8 +32,7 @@ final class GroupConsumption {
     private final AtomicLong lastNs = new AtomicLong();
     private final DoubleAdder fetches = new DoubleAdder();
     private final DoubleAdder fetchMs = new DoubleAdder();
-    private final AtomicBoolean stop = new AtomicBoolean();
-    private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    private final Driver driver = new Driver();
 
     /**
      * @param subscription subscribes one member
@@ -56,72 +51,42 @@ final class GroupConsumption {
      * and {@code clientHeapBytes}, the growth of the heap after GC.
      *
      * @return the records per second
-     * @throws IOException if a member fails, the group stalls, or it receives too many records
+     * @throws KafkaException if a member fails, the group stalls, or it receives too many records
      */
-    double run(List<Long> pids, Duration timeout, ResultLine line) throws IOException, InterruptedException {
+    double run(List<Long> pids, Duration timeout, ResultLine line) {
         long heapBefore = ClientMemory.afterGc().heapBytes();
-        List<Thread> threads = new ArrayList<>();
         String group = "views-" + Long.toString(System.nanoTime(), 36);
         UsageWindow window = UsageWindow.start(pids);
         long startNs = System.nanoTime();
-        for (int i = 0; i < members; i++) {
-            Thread thread = new Thread(() -> read(group), "member-" + i);
-            thread.start();
-            threads.add(thread);
-        }
-        try {
-            await(startNs, timeout);
-            UsageWindow.Usage usage = window.stop();
+        try (driver) {
+            for (int i = 0; i < members; i++) {
+                driver.start("member-" + i, () -> read(group));
+            }
+            if (driver.awaitNone("records are missing", timeout, 1, () -> wanted - records.get()) < 0) {
+                throw new KafkaException("the group received " + records + " records, but only " + wanted + " exist");
+            }
+            window.stop().putInto(line, records.get(), bytes.get());
             line.put("clientHeapBytes", ClientMemory.afterGc().heapBytes() - heapBefore);
-            double seconds = (lastNs.get() - firstNs.get()) / 1e9;
-            line.put("records", records.get())
-                    .put("firstRecordMs", (firstNs.get() - startNs) / 1e6)
-                    .put("seconds", seconds)
-                    .put("recordsPerS", records.get() / seconds)
-                    .put("mbPerS", bytes.get() / 1e6 / seconds);
-            usage.putInto(line, records.get(), bytes.get());
-            stop.set(true);
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            line.put("fetches", fetches.sum()).put("fetchMeanMs", fetchMs.sum() / Math.max(1, fetches.sum()));
-            return records.get() / seconds;
-        } finally {
-            stop.set(true);
-            for (Thread thread : threads) {
-                thread.join();
-            }
         }
-    }
-
-    private void await(long startNs, Duration timeout) throws IOException, InterruptedException {
-        while (records.get() < wanted) {
-            long sinceNs = System.nanoTime() - Math.max(startNs, lastNs.get());
-            if (!failures.isEmpty() || sinceNs > timeout.toNanos()) {
-                throw new IOException(
-                        "the group stalled after " + records.get() + " of " + wanted + " records", failures.peek());
-            }
-            TimeUnit.MILLISECONDS.sleep(1);
-        }
-        if (records.get() > wanted) {
-            throw new IOException("the group received " + records.get() + " records, but only " + wanted + " exist");
-        }
+        double seconds = (lastNs.get() - firstNs.get()) / 1e9;
+        line.putRate(records.get(), seconds)
+                .put("firstRecordMs", (firstNs.get() - startNs) / 1e6)
+                .put("mbPerS", bytes.get() / 1e6 / seconds)
+                .put("fetches", fetches.sum())
+                .put("fetchMeanMs", fetchMs.sum() / Math.max(1, fetches.sum()));
+        return records.get() / seconds;
     }
 
     private void read(String group) {
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrap, "group.id", group, "auto.offset.reset", "earliest"),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+        try (var consumer =
+                Brokers.at(bootstrap).consumer(Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
             subscription.accept(consumer);
-            while (!stop.get()) {
+            while (!driver.stopping()) {
                 take(consumer.poll(Duration.ofMillis(100)));
             }
             double count = metric(consumer, "fetch-total");
             fetches.add(count);
             fetchMs.add(count == 0 ? 0 : count * metric(consumer, "fetch-latency-avg"));
-        } catch (RuntimeException e) {
-            failures.add(e);
         }
     }
 

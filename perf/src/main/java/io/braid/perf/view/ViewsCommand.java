@@ -1,5 +1,6 @@
 package io.braid.perf.view;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadProducer;
@@ -24,9 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,7 +51,6 @@ public final class ViewsCommand extends PerfCommand {
     private static final int TOPICS_A_REQUEST = 1_000;
     private static final int CONNECTIONS = 2;
     private static final int IN_FLIGHT = 4;
-    private static final long CALL_SECONDS = 60;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
@@ -169,8 +167,11 @@ public final class ViewsCommand extends PerfCommand {
     private void braid(LocalCluster node) throws Exception {
         node.killOnExit().start();
         LoadTopics many = fill(node, topics, false);
-        int shards = createView(node);
-        fillOrdinary(node, shards);
+        try (Admin admin = node.brokers().admin()) {
+            int shards = AdminCalls.createView(admin, VIEW, PREFIX + "-");
+            AdminCalls.create(admin, new NewTopic(ORDINARY, shards, (short) 1));
+        }
+        fillOrdinary(node);
         if (sorted) {
             sort(node);
         }
@@ -194,13 +195,10 @@ public final class ViewsCommand extends PerfCommand {
     }
 
     /** Writes one single-record batch to each topic per round, as a fleet of devices would. */
-    private LoadTopics fill(LocalCluster node, int count, boolean idempotent)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    private LoadTopics fill(LocalCluster node, int count, boolean idempotent) throws IOException, InterruptedException {
         log("creating " + count + " topics with " + records + " records each");
         LoadTopics many = new LoadTopics(PREFIX, count, 1, 1);
-        try (Admin admin = admin(node)) {
-            many.create(admin);
-        }
+        many.create(node.brokers());
         int perRequest = Math.min(TOPICS_A_REQUEST, count);
         FillPlan plan = new FillPlan(many, recordBytes, perRequest, CONNECTIONS, IN_FLIGHT, idempotent, true);
         Filler filler = new Filler(node.address(NODE), plan);
@@ -210,29 +208,8 @@ public final class ViewsCommand extends PerfCommand {
         return many;
     }
 
-    private static Admin admin(LocalCluster node) {
-        return Admin.create(Map.of("bootstrap.servers", node.bootstrap()));
-    }
-
-    /** Creates the view and returns its partition count. */
-    private static int createView(LocalCluster node) throws InterruptedException, ExecutionException, TimeoutException {
-        try (Admin admin = admin(node)) {
-            NewTopic view =
-                    new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of("view.of", PREFIX + "-"));
-            var created = admin.createTopics(List.of(view));
-            created.all().get(CALL_SECONDS, TimeUnit.SECONDS);
-            return created.numPartitions(VIEW).get(CALL_SECONDS, TimeUnit.SECONDS);
-        }
-    }
-
-    private void fillOrdinary(LocalCluster node, int partitions)
-            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    private void fillOrdinary(LocalCluster node) {
         log("filling an ordinary topic");
-        try (Admin admin = admin(node)) {
-            admin.createTopics(List.of(new NewTopic(ORDINARY, partitions, (short) 1)))
-                    .all()
-                    .get(CALL_SECONDS, TimeUnit.SECONDS);
-        }
         SendFailures failures = new SendFailures();
         byte[] value = new byte[recordBytes];
         try (LoadProducer producer = ClientKind.KAFKA.producer(ProducerSettings.of(node.brokers()))) {
@@ -269,8 +246,7 @@ public final class ViewsCommand extends PerfCommand {
                 .collect(Collectors.joining("\n"));
     }
 
-    private double read(LocalCluster node, String description, String topic, int rep)
-            throws IOException, InterruptedException {
+    private double read(LocalCluster node, String description, String topic, int rep) {
         log("reading the " + description + (rep == 0 ? " (warm-up)" : ""));
         ResultLine line = line("braid", description, topics).put("rep", rep);
         double perSecond = new GroupConsumption(

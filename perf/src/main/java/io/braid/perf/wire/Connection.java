@@ -1,18 +1,26 @@
 package io.braid.perf.wire;
 
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Wait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** A blocking connection to a node. Responses arrive in request order. Owned by one thread. */
 public final class Connection implements AutoCloseable {
+    private static final short FIND_VERSION = 4;
     private static final String CLIENT_ID = "braid-perf";
 
     private final Frames frames;
@@ -67,6 +75,18 @@ public final class Connection implements AutoCloseable {
     public ByteBufferAccessor call(ApiKeys api, short version, ApiMessage request) throws IOException {
         send(api, version, request);
         return new ByteBufferAccessor(receive(api, version));
+    }
+
+    public List<Coordinator> coordinators(CoordinatorType type, List<String> keys) throws IOException {
+        var request = new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(keys);
+        return new FindCoordinatorResponseData(call(ApiKeys.FIND_COORDINATOR, FIND_VERSION, request), FIND_VERSION)
+                .coordinators();
+    }
+
+    /** Waits until every key has a coordinator. The first lookup creates the coordinators' topic. */
+    public void awaitCoordinators(CoordinatorType type, List<String> keys) throws IOException {
+        Wait.orFail("a coordinator is still missing", Duration.ofMinutes(3), 50, () -> coordinators(type, keys).stream()
+                .allMatch(found -> found.errorCode() == 0));
     }
 
     @Override

@@ -1,16 +1,13 @@
 package io.braid.perf.wire;
 
+import io.braid.perf.measure.Driver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -46,25 +43,16 @@ public final class Filler {
      * @param rounds the number of rounds
      * @throws IOException if the broker rejects a batch or assigns an unexpected offset
      */
-    public void fill(int fromRound, int rounds) throws IOException, InterruptedException {
-        ExecutorService threads = Executors.newFixedThreadPool(plan.connections());
+    public void fill(int fromRound, int rounds) throws IOException {
+        Driver driver = new Driver();
+        for (int i = 0; i < plan.connections(); i++) {
+            int connection = i;
+            driver.start("filler-" + i, () -> fillOver(connection, fromRound, rounds));
+        }
         try {
-            List<Future<Void>> done = new ArrayList<>();
-            for (int i = 0; i < plan.connections(); i++) {
-                int connection = i;
-                Callable<Void> work = () -> {
-                    fillOver(connection, fromRound, rounds);
-                    return null;
-                };
-                done.add(threads.submit(work));
-            }
-            for (Future<Void> one : done) {
-                one.get();
-            }
-        } catch (ExecutionException e) {
+            driver.finish();
+        } catch (KafkaException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-        } finally {
-            threads.shutdownNow();
         }
     }
 

@@ -25,11 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The nodes, the directory store and the clients of one benchmark. Node 1 is the only controller, and the node that is
@@ -98,9 +94,7 @@ final class ArchiveNodes implements AutoCloseable {
         return steps.run("starting node " + node + (withStore ? " with" : " without") + " a store", 0, () -> {
             cluster.stop(node);
             cluster.launch(node, arguments);
-            if (!cluster.awaitReady(node, limit)) {
-                throw new IOException("the node did not become ready");
-            }
+            cluster.requireReady(node, limit);
         });
     }
 
@@ -115,23 +109,14 @@ final class ArchiveNodes implements AutoCloseable {
     Fleet fleet(LoadTopics topics, int recordBytes, Map<String, String> configs) throws StepFailed {
         Fleet fleet = new Fleet(brokers(), topics, recordBytes, limit, steps);
         fleets.add(fleet);
-        try (Admin admin = Admin.create(brokers().forKafka())) {
+        try (Admin admin = brokers().admin()) {
             fleet.create(admin, configs);
         }
         return fleet;
     }
 
-    void configure(Fleet fleet, Map<String, String> configs) throws ExecutionException, InterruptedException {
-        List<AlterConfigOp> changes = new ArrayList<>();
-        configs.forEach(
-                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        try (Admin admin = Admin.create(brokers().forKafka())) {
-            for (int number = 0; number < fleet.topics().topics(); number++) {
-                var topic = new ConfigResource(
-                        ConfigResource.Type.TOPIC, fleet.topics().topic(number));
-                admin.incrementalAlterConfigs(Map.of(topic, changes)).all().get();
-            }
-        }
+    void configure(Fleet fleet, Map<String, String> configs) {
+        fleet.topics().configure(brokers(), configs);
     }
 
     /** Runs a command against node 1, and returns its output. */

@@ -1,6 +1,7 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -173,16 +173,12 @@ final class ReadsCommand extends ArchiveBenchmark {
 
     private double readWhileProducing(String step, LatencyRecorder latencies) throws StepFailed {
         return nodes.steps().run(step, 0, () -> {
-            FutureTask<Void> read = new FutureTask<>(() -> {
-                busy.verify();
-                return null;
-            });
-            new Thread(read, "catch-up").start();
+            Driver read = new Driver().start("catch-up", busy::verify);
             try {
                 live.writeUntil(rate, read::isDone, latencies);
-                read.get();
+                read.finish();
             } finally {
-                read.cancel(true);
+                read.interrupt();
             }
         });
     }

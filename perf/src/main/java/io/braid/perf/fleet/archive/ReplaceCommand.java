@@ -111,7 +111,7 @@ final class ReplaceCommand extends ArchiveBenchmark {
     /** Returns the new broker's shards to it, and reads the oldest records of some partitions. */
     private void verify(ArchiveNodes nodes, Fleet fleet) throws StepFailed {
         nodes.steps().run("reading from the new broker", 0, () -> {
-            try (Admin admin = Admin.create(nodes.brokers().forKafka())) {
+            try (Admin admin = nodes.brokers().admin()) {
                 admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
             }
             for (int partition = 0; partition < Math.min(PROBES, partitions); partition++) {

@@ -1,9 +1,7 @@
-package io.braid.perf.pipeline;
+package io.braid.perf.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.RecordValues;
 import org.junit.jupiter.api.Test;
 
 class DeliveriesTest {
