@@ -45,37 +45,23 @@ public final class ChaosCommand extends PerfCommand {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "1",
-            description = "Duration of fault injection; fractions are allowed (default: ${DEFAULT-VALUE}).")
+            description = "Duration of fault injection; fractions are allowed.")
     private double minutes;
 
-    @Option(
-            names = "--nodes",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Number of nodes; the first three are also controllers (default: ${DEFAULT-VALUE}).")
-    private int nodes;
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes; the first three are also controllers.")
+    private int nodes = 3;
 
     @Option(
             names = "--faults",
             paramLabel = "NAME,...",
-            defaultValue = "all",
-            description = "Faults to inject. Prefix a name with '-' to exclude it; 'list' prints the names (default:"
-                    + " ${DEFAULT-VALUE}).")
-    private String faults;
+            description = "Faults to inject. Prefix a name with '-' to exclude it; 'list' prints the names.")
+    private String faults = "all";
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            defaultValue = "12",
-            description = "Number of partitions to write to (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", paramLabel = "N", description = "Number of partitions to write to.")
+    private int partitions = 12;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "600",
-            description = "Records per second (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second.")
+    private int rate = 600;
 
     @Option(
             names = "--data",
@@ -90,12 +76,8 @@ public final class ChaosCommand extends PerfCommand {
             description = "Sets a configuration key on every node. Repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            defaultValue = "512m",
-            description = "Heap size of each node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size of each node.")
+    private String heap = "512m";
 
     @Option(
             names = "--plant",
@@ -109,9 +91,8 @@ public final class ChaosCommand extends PerfCommand {
     @Option(
             names = "--client",
             paramLabel = "kafka|braid",
-            defaultValue = "kafka",
-            description = "Client library: kafka-clients or Braid's native clients (default: ${DEFAULT-VALUE}).")
-    private String client;
+            description = "Client library: kafka-clients or Braid's native clients.")
+    private String client = "kafka";
 
     @Option(names = "--no-transactions", description = "Omits transactions from the load.")
     private boolean noTransactions;

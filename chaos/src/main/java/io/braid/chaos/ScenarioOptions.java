@@ -22,8 +22,7 @@ final class ScenarioOptions {
             defaultValue = CHAOS,
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
                     + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
-                    + " restores a backup; moves: moves one partition repeatedly while nodes are killed"
-                    + " (default: ${DEFAULT-VALUE}).")
+                    + " restores a backup; moves: moves one partition repeatedly while nodes are killed.")
     String scenario;
 
     @Option(
@@ -70,45 +69,27 @@ final class ScenarioOptions {
             description = "Command that starts a node and waits until it is ready.")
     String startCommand;
 
-    @Option(
-            names = "--fill-seconds",
-            paramLabel = "N",
-            defaultValue = "60",
-            description = "grow: time to write before measuring (default: ${DEFAULT-VALUE}).")
-    int fillSeconds;
+    @Option(names = "--fill-seconds", paramLabel = "N", description = "grow: time to write before measuring.")
+    int fillSeconds = 60;
 
-    @Option(
-            names = "--calm-seconds",
-            paramLabel = "N",
-            defaultValue = "30",
-            description = "grow: duration of each phase without moves (default: ${DEFAULT-VALUE}).")
-    int calmSeconds;
+    @Option(names = "--calm-seconds", paramLabel = "N", description = "grow: duration of each phase without moves.")
+    int calmSeconds = 30;
 
-    @Option(
-            names = "--record-bytes",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "grow: mean size of most records (default: ${DEFAULT-VALUE}).")
-    int recordBytes;
+    @Option(names = "--record-bytes", paramLabel = "N", description = "grow: mean size of most records.")
+    int recordBytes = 1_000;
 
     @Option(
             names = "--copy-rate",
             paramLabel = "BYTES",
-            defaultValue = "20000000",
-            description = "grow: copy rate limit of the new broker, in bytes per second (default: ${DEFAULT-VALUE}).")
-    long copyRate;
+            description = "grow: copy rate limit of the new broker, in bytes per second.")
+    long copyRate = 20_000_000;
 
-    @Option(
-            names = "--moves",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "moves: number of moves (default: ${DEFAULT-VALUE}).")
-    int moves;
+    @Option(names = "--moves", paramLabel = "N", description = "moves: number of moves.")
+    int moves = 100;
 
     @Option(
             names = "--restore-nodes",
             paramLabel = "N",
-            defaultValue = "2",
-            description = "disaster: number of nodes in the restored cluster (default: ${DEFAULT-VALUE}).")
-    int restoreNodes;
+            description = "disaster: number of nodes in the restored cluster.")
+    int restoreNodes = 2;
 }

@@ -100,7 +100,8 @@ public final class Main {
 
     /** Returns a command line that reports errors caused by brokers in one line, without a stack trace. */
     public static CommandLine commandLine(Object root) {
-        return new CommandLine(root).setExecutionExceptionHandler((e, command, parsed) -> {
+        CommandLine line = new CommandLine(root).setHelpFactory(HelpWithDefaults::new);
+        return line.setExecutionExceptionHandler((e, command, parsed) -> {
             if (!isBrokerFailure(e)) {
                 throw e;
             }

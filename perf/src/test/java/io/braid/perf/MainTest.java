@@ -22,4 +22,13 @@ class MainTest {
                 .startsWith("braid perf produce: ")
                 .contains("bootstrap");
     }
+
+    @Test
+    void helpShowsTheDefaultRatherThanTheGivenValue() {
+        StringWriter help = new StringWriter();
+
+        Main.commandLine().setOut(new PrintWriter(help, true)).execute("produce", "--seconds=7", "--help");
+
+        assertThat(help.toString()).containsIgnoringWhitespaces("Measurement time (default: 15).");
+    }
 }

@@ -35,11 +35,11 @@ abstract class BalanceScenario extends PerfCommand {
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "${sys:java.io.tmpdir}",
-            description = "Parent of the nodes' temporary directory (default: ${DEFAULT-VALUE}).")
+            description = "Parent of the nodes' temporary directory.")
     private Path data;
 
-    @Option(names = "--heap", defaultValue = "512m", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", description = "Heap size per node.")
+    private String heap = "512m";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();

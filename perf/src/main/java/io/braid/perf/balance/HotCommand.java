@@ -22,14 +22,11 @@ final class HotCommand extends BalanceScenario {
     private static final int SAMPLE_SECONDS = 30;
     private static final double GOAL = 1.2;
 
-    @Option(names = "--seconds", defaultValue = "300", description = "Time for balancing (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Time for balancing.")
+    private int seconds = 300;
 
-    @Option(
-            names = "--quiet-seconds",
-            defaultValue = "1800",
-            description = "Time without a move after that (default: ${DEFAULT-VALUE}).")
-    private int quietSeconds;
+    @Option(names = "--quiet-seconds", description = "Time without a move after that.")
+    private int quietSeconds = 1_800;
 
     private final byte[] value = new byte[64 << 10];
     private final List<Integer> hot = new ArrayList<>();

@@ -29,17 +29,11 @@ final class JoinCommand extends BalanceScenario {
 
     private record Replica(int shard, int broker) {}
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "1000000",
-            description = "Partitions, each with 1 KiB at first (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions, each with 1 KiB at first.")
+    private int partitions = 1_000_000;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "900",
-            description = "Time limit for balancing (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Time limit for balancing.")
+    private int seconds = 900;
 
     private final Map<Integer, Long> sizes = new HashMap<>();
     private final List<Replica> gained = new ArrayList<>();

@@ -69,23 +69,20 @@ public final class CompareCommand extends PerfCommand {
             paramLabel = "NAME,...",
             split = ",",
             defaultValue = "braid,kafka,limit",
-            description = "Brokers to run, in order; limit is the minimal server (default: ${DEFAULT-VALUE}).")
+            description = "Brokers to run, in order; limit is the minimal server.")
     private List<String> brokers;
 
     @Option(names = "--heap", description = "Heap size per node (default: 1g, or 2g for the device workloads).")
     private Optional<String> heap = Optional.empty();
 
-    @Option(
-            names = "--client-heap",
-            defaultValue = "2g",
-            description = "Heap size of the load generator (default: ${DEFAULT-VALUE}).")
-    private String clientHeap;
+    @Option(names = "--client-heap", description = "Heap size of the load generator.")
+    private String clientHeap = "2g";
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
             defaultValue = "braid-comparison",
-            description = "Output directory; a later run resumes from it (default: ${DEFAULT-VALUE}).")
+            description = "Output directory; a later run resumes from it.")
     private Path out;
 
     @Option(names = "--page", paramLabel = "FILE", description = "Also write the report to this file.")

@@ -28,16 +28,10 @@ public final class RegressionCommand extends PerfCommand {
     @Option(names = "--release", paramLabel = "FILE", required = true, description = "The bin/braid of the release.")
     private Path release;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "Rounds; fewer cause more false alarms (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", paramLabel = "N", description = "Rounds; fewer cause more false alarms.")
     private int rounds = BenchmarkSize.REGRESSION.rounds();
 
-    @Option(
-            names = "--tolerance",
-            paramLabel = "PERCENT",
-            description = "Accepted difference of the medians (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--tolerance", paramLabel = "PERCENT", description = "Accepted difference of the medians.")
     private double tolerance = 5;
 
     @Option(names = "--only", paramLabel = "WORKLOAD,...", split = ",", description = "Run only these workloads.")

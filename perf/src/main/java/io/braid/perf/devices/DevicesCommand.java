@@ -40,28 +40,22 @@ public final class DevicesCommand extends PerfCommand {
     @Mixin
     private BrokerOptions cluster;
 
-    @Option(
-            names = "--connections",
-            paramLabel = "N",
-            description = "Connections; must be below ulimit -n (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n.")
     private int connections = 10_000;
 
-    @Option(names = "--size", paramLabel = "BYTES", description = "Value size (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
     private int size = 100;
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            description = "Partitions; each connection writes to one (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions; each connection writes to one.")
     private int partitions = 16;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
     private int replicas = 1;
 
-    @Option(names = "--seconds", description = "Measurement time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Measurement time.")
     private int seconds = 15;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
     private int warmUpSeconds = 30;
 
     @Override

@@ -68,7 +68,7 @@ public final class FleetCommand extends PerfCommand {
             paramLabel = "N,...",
             split = ",",
             defaultValue = "1000,10000,100000,1000000,10000000",
-            description = "Partition counts. After a failure, larger ones are skipped (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts. After a failure, larger ones are skipped.")
     private List<Integer> sizes;
 
     @Mixin
@@ -77,7 +77,7 @@ public final class FleetCommand extends PerfCommand {
     @Option(names = "--nodes", paramLabel = "N", description = "Nodes to start (default: one per replica).")
     private Optional<Integer> nodes = Optional.empty();
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node.")
     private String heap = "1g";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of Braid's nodes; repeatable.")

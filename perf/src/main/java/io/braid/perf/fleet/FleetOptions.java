@@ -38,10 +38,7 @@ final class FleetOptions {
             description = "Idempotent producers, which write to each partition in turn (default: 1; producers: 20).")
     private Optional<Integer> producers = Optional.empty();
 
-    @Option(
-            names = "--groups",
-            paramLabel = "N",
-            description = "Groups of the groups scenario (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--groups", paramLabel = "N", description = "Groups of the groups scenario.")
     int groups = 20;
 
     @Option(
@@ -63,22 +60,22 @@ final class FleetOptions {
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Unmeasured load before append, retention and compaction (default: ${DEFAULT-VALUE}).")
+            description = "Unmeasured load before append, retention and compaction.")
     int warmUpSeconds = 120;
 
     @Option(
             names = "--idle-seconds",
             paramLabel = "N",
-            description = "Measured duration of idle, which first waits half as long (default: ${DEFAULT-VALUE}).")
+            description = "Measured duration of idle, which first waits half as long.")
     int idleSeconds = 60;
 
-    @Option(names = "--record-bytes", paramLabel = "N", description = "Value size (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
     int recordBytes = 100;
 
     @Option(
             names = "--per-request",
             paramLabel = "N",
-            description = "Records that a load sends together, one per partition (default: ${DEFAULT-VALUE}).")
+            description = "Records that a load sends together, one per partition.")
     int perRequest = 100;
 
     @Option(
@@ -90,7 +87,7 @@ final class FleetOptions {
     @Option(
             names = "--limit",
             paramLabel = "SECONDS",
-            description = "Stop a scenario that makes no progress for this long (default: ${DEFAULT-VALUE}).")
+            description = "Stop a scenario that makes no progress for this long.")
     private int limitSeconds = 300;
 
     /** Describes the first invalid option. */

@@ -22,30 +22,20 @@ import picocli.CommandLine.Option;
         description = "Commit offsets in many groups concurrently and report throughput and latency percentiles.")
 final class CommitsCommand extends CoordinatorCommand {
 
-    @Option(names = "--groups", defaultValue = "20", description = "Concurrent groups (default: ${DEFAULT-VALUE}).")
-    private int groups;
+    @Option(names = "--groups", description = "Concurrent groups.")
+    private int groups = 20;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "10",
-            description = "Offsets per commit (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Offsets per commit.")
+    private int partitions = 10;
 
-    @Option(
-            names = "--rate",
-            defaultValue = "0",
-            description = "Total commits per second; 0 means unlimited (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", description = "Total commits per second; 0 means unlimited.")
     private int rate;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "5",
-            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    private int warmUpSeconds = 5;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 20;
 
     private final LatencyRecorder took = new LatencyRecorder();
     private final LongAdder failed = new LongAdder();

@@ -19,24 +19,17 @@ import picocli.CommandLine.Option;
                 + " Uses raw requests over one connection, with 16 in flight.")
 final class ManyCommand extends CoordinatorCommand {
 
-    @Option(names = "--groups", defaultValue = "1000", description = "Number of groups (default: ${DEFAULT-VALUE}).")
-    private int groups;
+    @Option(names = "--groups", description = "Number of groups.")
+    private int groups = 1_000;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "10",
-            description = "Partitions of the subscribed topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions of the subscribed topic.")
+    private int partitions = 10;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "3",
-            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    private int warmUpSeconds = 3;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Measurement time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 10;
 
     @Override
     public Integer call() throws Exception {

@@ -21,27 +21,17 @@ import picocli.CommandLine.Option;
 final class RebalanceCommand extends CoordinatorCommand {
     private static final long LIMIT_MS = 180_000;
 
-    @Option(names = "--members", defaultValue = "20", description = "Initial members (default: ${DEFAULT-VALUE}).")
-    private int members;
+    @Option(names = "--members", description = "Initial members.")
+    private int members = 20;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "1000",
-            description = "Partitions of the subscribed topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions of the subscribed topic.")
+    private int partitions = 1_000;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "consumer|classic",
-            defaultValue = "consumer",
-            description = "Group protocol; consumer is KIP-848 (default: ${DEFAULT-VALUE}).")
-    private String protocol;
+    @Option(names = "--protocol", paramLabel = "consumer|classic", description = "Group protocol; consumer is KIP-848.")
+    private String protocol = "consumer";
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "Time to observe the stable group (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Time to observe the stable group.")
+    private int seconds = 10;
 
     private final List<MeasuredMember> group = new ArrayList<>();
     private AssignmentTracker shares;

@@ -29,10 +29,7 @@ import picocli.CommandLine.Option;
         })
 public final class CatchUpCommand extends InterferenceCommand {
 
-    @Option(
-            names = "--gb",
-            defaultValue = "2",
-            description = "Data to read, in 10^9 bytes; may be fractional (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "2", description = "Data to read, in 10^9 bytes; may be fractional.")
     private double gb;
 
     @Option(

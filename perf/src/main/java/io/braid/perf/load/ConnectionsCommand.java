@@ -22,12 +22,8 @@ import picocli.CommandLine.Option;
         })
 public final class ConnectionsCommand extends InterferenceCommand {
 
-    @Option(
-            names = "--connections",
-            paramLabel = "N",
-            defaultValue = "10000",
-            description = "Connections to open (default: ${DEFAULT-VALUE}).")
-    private int connections;
+    @Option(names = "--connections", paramLabel = "N", description = "Connections to open.")
+    private int connections = 10_000;
 
     @Override
     void validate() {

@@ -22,10 +22,7 @@ import picocli.CommandLine.Option;
         })
 public final class ConsumeLoadCommand extends LoadCommand {
 
-    @Option(
-            names = "--gb",
-            defaultValue = "1",
-            description = "Data to read, in 10^9 bytes; may be fractional (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "1", description = "Data to read, in 10^9 bytes; may be fractional.")
     private double gb;
 
     @Option(

@@ -48,10 +48,8 @@ public final class EndToEndCommand extends LoadCommand {
     @Option(
             names = "--consumers",
             paramLabel = "N",
-            defaultValue = "1",
-            description =
-                    "Consumers that each read all records; their latencies are combined (default: ${DEFAULT-VALUE}).")
-    private int consumers;
+            description = "Consumers that each read all records; their latencies are combined.")
+    private int consumers = 1;
 
     /** A reader releases this before it closes its consumer, because closing waits for a pending fetch. */
     private final Semaphore finished = new Semaphore(0);

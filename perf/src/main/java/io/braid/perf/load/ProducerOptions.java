@@ -19,12 +19,8 @@ final class ProducerOptions {
     private static final Set<String> CODECS = Set.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final int LINGER_MS = 5;
 
-    @Option(
-            names = "--batch",
-            paramLabel = "BYTES",
-            defaultValue = "131072",
-            description = "Maximum batch size (default: ${DEFAULT-VALUE}).")
-    private int batchBytes;
+    @Option(names = "--batch", paramLabel = "BYTES", description = "Maximum batch size.")
+    private int batchBytes = 128 << 10;
 
     @Option(
             names = "--linger",
@@ -35,15 +31,11 @@ final class ProducerOptions {
     @Option(
             names = "--compression",
             paramLabel = "CODEC",
-            defaultValue = "none",
-            description = "Compression codec: none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).")
-    private String compression;
+            description = "Compression codec: none, gzip, snappy, lz4 or zstd.")
+    private String compression = "none";
 
-    @Option(
-            names = "--acks",
-            defaultValue = "all",
-            description = "Acknowledgments: all, 1 or 0; Braid's client supports only all (default: ${DEFAULT-VALUE}).")
-    private String acks;
+    @Option(names = "--acks", description = "Acknowledgments: all, 1 or 0; Braid's client supports only all.")
+    private String acks = "all";
 
     @Option(
             names = "--buffer",

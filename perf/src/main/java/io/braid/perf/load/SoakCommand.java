@@ -28,44 +28,38 @@ import picocli.CommandLine.Option;
 public final class SoakCommand extends LoadCommand {
     private static final double MIB = 1 << 20;
 
-    @Option(
-            names = "--minutes",
-            defaultValue = "10",
-            description = "Duration; may be fractional (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", defaultValue = "10", description = "Duration; may be fractional.")
     private double minutes;
 
-    @Option(
-            names = "--gb",
-            defaultValue = "1",
-            description = "Data per round, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "1", description = "Data per round, in 10^9 bytes.")
     private double gb;
 
     @Option(
             names = "--max-heap-growth",
             paramLabel = "MIB",
             defaultValue = "8",
-            description = "Allowed growth of the heap after GC (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of the heap after GC.")
     private double heapMib;
 
     @Option(
             names = "--max-direct-growth",
             paramLabel = "MIB",
             defaultValue = "8",
-            description = "Allowed growth of direct memory (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of direct memory.")
     private double directMib;
 
     @Option(
             names = "--max-rss-growth",
             paramLabel = "MIB",
             defaultValue = "128",
-            description = "Allowed growth of resident memory, including the JVM's (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of resident memory, including the JVM's.")
     private double rssMib;
 
     @Option(
             names = "--max-thread-growth",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Allowed growth of the thread count (default: ${DEFAULT-VALUE}).")
+            description = "Allowed growth of the thread count.")
     private double threads;
 
     @Option(

@@ -47,24 +47,22 @@ public final class StandbyCommand extends PerfCommand {
             description = "Brokers of the standby, without authentication.")
     private String standby;
 
-    @Option(names = "--prefix", description = "Prefix of the topics (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--prefix", description = "Prefix of the topics.")
     private String prefix = "standby.";
 
-    @Option(names = "--topics", description = "Topics to create at the source (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--topics", description = "Topics to create at the source.")
     private int topics = 1_000_000;
 
-    @Option(names = "--active", description = "Topics that receive records (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--active", description = "Topics that receive records.")
     private int active = 1_000;
 
-    @Option(names = "--rate", description = "Records per second, in all (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", description = "Records per second, in all.")
     private int rate = 1_000;
 
-    @Option(names = "--seconds", description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", description = "Duration of the measurement.")
     private int seconds = 60;
 
-    @Option(
-            names = "--timeout",
-            description = "Seconds to wait for the standby in each step (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", description = "Seconds to wait for the standby in each step.")
     private int timeoutS = 900;
 
     @Override

@@ -25,12 +25,8 @@ import picocli.CommandLine.Option;
         })
 public final class TenantsCommand extends InterferenceCommand {
 
-    @Option(
-            names = "--quota",
-            paramLabel = "BYTES",
-            defaultValue = "5000000",
-            description = "Quota of the throttled producer, per second (default: ${DEFAULT-VALUE}).")
-    private long quota;
+    @Option(names = "--quota", paramLabel = "BYTES", description = "Quota of the throttled producer, per second.")
+    private long quota = 5_000_000;
 
     @Override
     void validate() {

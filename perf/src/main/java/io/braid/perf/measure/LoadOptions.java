@@ -12,63 +12,46 @@ public final class LoadOptions {
     @Mixin
     private BrokerOptions cluster = new BrokerOptions();
 
-    @Option(
-            names = "--client",
-            paramLabel = "kafka|braid",
-            defaultValue = "kafka",
-            description = "Client library: kafka-clients or Braid's (default: ${DEFAULT-VALUE}).")
-    private String client;
+    @Option(names = "--client", paramLabel = "kafka|braid", description = "Client library: kafka-clients or Braid's.")
+    private String client = "kafka";
 
-    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
-    private int size;
+    @Option(names = "--size", description = "Value size in bytes.")
+    private int size = 1024;
 
     @Option(
             names = "--partitions",
             paramLabel = "N,...",
             split = ",",
             defaultValue = "16",
-            description = "Partition counts, one run each (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts, one run each.")
     private List<Integer> partitions;
 
     @Option(
             names = "--per-topic",
             paramLabel = "N",
-            defaultValue = "0",
-            description = "Partitions per topic; 0 uses a single topic. Apache Kafka rejects 10,000 (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description = "Partitions per topic; 0 uses a single topic. Apache Kafka rejects 10,000.")
     private int perTopic;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            defaultValue = "1",
-            description =
-                    "Replication factor; min.insync.replicas is one less, but at least 1 (default: ${DEFAULT-VALUE}).")
-    private int replicas;
+            description = "Replication factor; min.insync.replicas is one less, but at least 1.")
+    private int replicas = 1;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Measurement time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 15;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "5",
             description = "Warm-up time before each measurement. With replication, brokers need 45 to 60 s for JIT"
-                    + " compilation (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+                    + " compilation.")
+    private int warmUpSeconds = 5;
 
-    @Option(
-            names = "--reps",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "Repetitions (default: ${DEFAULT-VALUE}).")
-    private int reps;
+    @Option(names = "--reps", paramLabel = "N", description = "Repetitions.")
+    private int reps = 1;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "0",
-            description = "Records per second; 0 means unlimited (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second; 0 means unlimited.")
     private int rate;
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Topic name prefix (default: perf and a run id).")

@@ -39,19 +39,19 @@ public final class MirrorCommand extends PerfCommand {
                     "Apache Kafka distribution or jar directory; perf/compare.sh --fetch-mirror-maker prints one.")
     private Path kafkaHome;
 
-    @Option(names = "--gb", description = "Uncompressed size of the topic (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", description = "Uncompressed size of the topic.")
     private double gb = 4;
 
-    @Option(names = "--record-bytes", description = "Value size (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--record-bytes", description = "Value size.")
     private int recordBytes = 1024;
 
-    @Option(names = "--partitions", description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--partitions", description = "Partitions of the topic.")
     private int partitions = 16;
 
-    @Option(names = "--compression", description = "Codec of the batches (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--compression", description = "Codec of the batches.")
     private String compression = "none";
 
-    @Option(names = "--reps", description = "Copies by each tool (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--reps", description = "Copies by each tool.")
     private int reps = 3;
 
     @Option(names = "--only", paramLabel = "link|mirror-maker", description = "Run only one of the tools.")

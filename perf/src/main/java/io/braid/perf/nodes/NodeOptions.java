@@ -15,12 +15,8 @@ import picocli.CommandLine.ParameterException;
 /** The options of tools that start Braid or Apache Kafka nodes; a picocli mixin. */
 public final class NodeOptions {
 
-    @Option(
-            names = "--broker",
-            paramLabel = "braid|kafka",
-            defaultValue = "braid",
-            description = "Broker to run (default: ${DEFAULT-VALUE}).")
-    private String broker;
+    @Option(names = "--broker", paramLabel = "braid|kafka", description = "Broker to run.")
+    private String broker = "braid";
 
     @Option(
             names = "--kafka-home",
@@ -28,12 +24,8 @@ public final class NodeOptions {
             description = "Apache Kafka distribution or jar directory; perf/compare.sh --fetch prints one.")
     private Optional<Path> kafkaHome = Optional.empty();
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            defaultValue = "1g",
-            description = "Initial and maximum heap size per node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Initial and maximum heap size per node.")
+    private String heap = "1g";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();

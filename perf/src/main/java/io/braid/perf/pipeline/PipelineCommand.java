@@ -60,22 +60,22 @@ public final class PipelineCommand extends PerfCommand {
             paramLabel = "N,...",
             split = ",",
             defaultValue = "1000,10000,100000,1000000,10000000",
-            description = "Partition counts. After a failure, larger ones are skipped (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts. After a failure, larger ones are skipped.")
     private List<Integer> sizes;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Runs per size (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", paramLabel = "N", description = "Runs per size.")
     private int rounds = 1;
 
     @Mixin
     private PipelineOptions options = new PipelineOptions();
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node.")
     private String heap = "1g";
 
     @Option(
             names = "--client-heap",
             paramLabel = "SIZE",
-            description = "Heap size of the process that runs all clients (default: ${DEFAULT-VALUE}).")
+            description = "Heap size of the process that runs all clients.")
     private String clientHeap = "256m";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of Braid's nodes; repeatable.")

@@ -11,34 +11,28 @@ final class PipelineOptions {
     /** Apache Kafka rejects a topic of 10,000 partitions. */
     private static final int KAFKA_PER_TOPIC = 1_000;
 
-    @Option(names = "--groups", paramLabel = "N", description = "Consumer groups (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--groups", paramLabel = "N", description = "Consumer groups.")
     int groups = 1;
 
-    @Option(names = "--members", paramLabel = "N", description = "Members per group (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--members", paramLabel = "N", description = "Members per group.")
     int members = 2;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Records per second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second.")
     int rate = 5_000;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            description = "Minimum duration of the unmeasured load (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Minimum duration of the unmeasured load.")
     int warmUpSeconds = 30;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            description = "Measured duration of steady (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", paramLabel = "N", description = "Measured duration of steady.")
     int seconds = 30;
 
-    @Option(names = "--records", paramLabel = "N", description = "Size of the backlog (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--records", paramLabel = "N", description = "Size of the backlog.")
     int records = 5_000_000;
 
     @Option(
             names = "--limit",
             paramLabel = "SECONDS",
-            description = "Stop a run that waits this long for its topics or groups (default: ${DEFAULT-VALUE}).")
+            description = "Stop a run that waits this long for its topics or groups.")
     int limitSeconds = 120;
 
     boolean valid() {

@@ -47,44 +47,29 @@ public final class AccountCommand extends PerfCommand {
             paramLabel = "NAME,...",
             split = ",",
             defaultValue = "produce,replicate,consume",
-            description = "Workloads to run (default: ${DEFAULT-VALUE}).")
+            description = "Workloads to run.")
     private List<String> loads;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "3",
-            description = "Rounds per broker, alternating (default: ${DEFAULT-VALUE}).")
-    private int rounds;
+    @Option(names = "--rounds", description = "Rounds per broker, alternating.")
+    private int rounds = 3;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            description = "Duration of a write workload (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Duration of a write workload.")
+    private int seconds = 10;
 
-    @Option(
-            names = "--gb",
-            defaultValue = "1",
-            description = "Data to consume, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "1", description = "Data to consume, in 10^9 bytes.")
     private double gb;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "30",
-            description =
-                    "Warm-up time, doubled for three nodes; 0 skips the warm measurements (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+            description = "Warm-up time, doubled for three nodes; 0 skips the warm measurements.")
+    private int warmUpSeconds = 30;
 
-    @Option(
-            names = "--batch",
-            paramLabel = "BYTES",
-            defaultValue = "131072",
-            description = "Maximum batch size (default: ${DEFAULT-VALUE}).")
-    private int batchBytes;
+    @Option(names = "--batch", paramLabel = "BYTES", description = "Maximum batch size.")
+    private int batchBytes = 128 << 10;
 
-    @Option(names = "--heap", defaultValue = "1g", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", description = "Heap size per node.")
+    private String heap = "1g";
 
     @Override
     public Integer call() throws IOException, InterruptedException {

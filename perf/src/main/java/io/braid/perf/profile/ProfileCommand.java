@@ -32,11 +32,11 @@ public final class ProfileCommand extends PerfCommand {
             description = "Find the node by a local port on which it listens (Linux only).")
     private Optional<Integer> port = Optional.empty();
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Recording time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Recording time.")
+    private int seconds = 30;
 
-    @Option(names = "--top", defaultValue = "15", description = "Rows per table (default: ${DEFAULT-VALUE}).")
-    private int top;
+    @Option(names = "--top", description = "Rows per table.")
+    private int top = 15;
 
     @Option(
             names = "--out",

@@ -26,12 +26,8 @@ abstract class QueueBenchmark extends PerfCommand {
         void run(LocalCluster node, Admin admin, JobWriter writer) throws Exception;
     }
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            defaultValue = "1g",
-            description = "Heap size of the node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size of the node.")
+    private String heap = "1g";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of the Braid node; repeatable.")
     private Map<String, String> nodeSettings = new HashMap<>();

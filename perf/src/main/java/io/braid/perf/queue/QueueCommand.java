@@ -36,44 +36,26 @@ public final class QueueCommand extends QueueBenchmark {
             paramLabel = "N",
             split = ",",
             defaultValue = "1,10,100",
-            description = "Group sizes. Order by key uses the middle one (default: ${DEFAULT-VALUE}).")
+            description = "Group sizes. Order by key uses the middle one.")
     private int[] groupSizes;
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            defaultValue = "4",
-            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the topic.")
+    private int partitions = 4;
 
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            defaultValue = "10000",
-            description = "Distinct keys, chosen at random (default: ${DEFAULT-VALUE}).")
-    private int keys;
+    @Option(names = "--keys", paramLabel = "N", description = "Distinct keys, chosen at random.")
+    private int keys = 10_000;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "500",
-            description = "Records per second in the latency measurement (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second in the latency measurement.")
+    private int rate = 500;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Duration of each throughput and latency measurement (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "N", description = "Duration of each throughput and latency measurement.")
+    private int seconds = 5;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            defaultValue = "20",
-            description =
-                    "Unmeasured load on each new node, and before each side of the ordering comparison (default: ${DEFAULT-VALUE}).")
-    private int warmUp;
+            description = "Unmeasured load on each new node, and before each side of the ordering comparison.")
+    private int warmUp = 20;
 
     private record Result(QueueLoad.Drained drained, double p99Ms, ResultLine line, boolean good) {}
 

@@ -26,48 +26,29 @@ import picocli.CommandLine.Option;
 public final class QueueDelaysCommand extends QueueBenchmark {
     private static final String QUEUE = "delayed";
 
-    @Option(
-            names = "--records",
-            paramLabel = "N",
-            defaultValue = "10000000",
-            description = "Delayed records (default: ${DEFAULT-VALUE}).")
-    private int records;
+    @Option(names = "--records", paramLabel = "N", description = "Delayed records.")
+    private int records = 10_000_000;
 
     @Option(
             names = "--lead",
             paramLabel = "SECONDS",
-            defaultValue = "60",
-            description =
-                    "Time from the first write to the start of the window. All writes must fit in it (default: ${DEFAULT-VALUE}).")
-    private int lead;
+            description = "Time from the first write to the start of the window. All writes must fit in it.")
+    private int lead = 60;
 
     @Option(
             names = "--spread",
             paramLabel = "SECONDS",
-            defaultValue = "3600",
-            description = "Range of the due times, from the start of the window (default: ${DEFAULT-VALUE}).")
-    private int spread;
+            description = "Range of the due times, from the start of the window.")
+    private int spread = 3_600;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "40",
-            description = "Duration of the window (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "N", description = "Duration of the window.")
+    private int seconds = 40;
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            defaultValue = "4",
-            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the topic.")
+    private int partitions = 4;
 
-    @Option(
-            names = "--workers",
-            paramLabel = "N",
-            defaultValue = "2",
-            description = "Members of the group (default: ${DEFAULT-VALUE}).")
-    private int groupSize;
+    @Option(names = "--workers", paramLabel = "N", description = "Members of the group.")
+    private int groupSize = 2;
 
     private final JobLedger ledger = new JobLedger(1);
     private final LatencyRecorder lateness = new LatencyRecorder();

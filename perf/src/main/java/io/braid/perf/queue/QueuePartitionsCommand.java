@@ -29,26 +29,14 @@ public final class QueuePartitionsCommand extends QueueBenchmark {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MS = 20;
 
-    @Option(
-            names = "--partitions",
-            paramLabel = "N",
-            defaultValue = "1000000",
-            description = "Partitions of the wide topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of the wide topic.")
+    private int partitions = 1_000_000;
 
-    @Option(
-            names = "--active",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Partitions that receive one record per second (default: ${DEFAULT-VALUE}).")
-    private int active;
+    @Option(names = "--active", paramLabel = "N", description = "Partitions that receive one record per second.")
+    private int active = 1_000;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "N",
-            defaultValue = "10",
-            description = "Duration of the load (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", paramLabel = "N", description = "Duration of the load.")
+    private int seconds = 10;
 
     private double baselineBytes;
 

@@ -24,55 +24,35 @@ public final class QueueTenantsCommand extends QueueBenchmark {
     private static final int TOPICS_PER_REQUEST = 2_000;
     private static final int BACKLOG_BATCH = 10;
 
-    @Option(
-            names = "--topics",
-            paramLabel = "N",
-            defaultValue = "1000000",
-            description = "Topics in the view (default: ${DEFAULT-VALUE}).")
-    private int topics;
+    @Option(names = "--topics", paramLabel = "N", description = "Topics in the view.")
+    private int topics = 1_000_000;
 
-    @Option(
-            names = "--tenants",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Tenants, which have equal numbers of topics (default: ${DEFAULT-VALUE}).")
-    private int tenants;
+    @Option(names = "--tenants", paramLabel = "N", description = "Tenants, which have equal numbers of topics.")
+    private int tenants = 1_000;
 
-    @Option(
-            names = "--backlog",
-            paramLabel = "N",
-            defaultValue = "1000000",
-            description = "Records in the topics of the first tenant (default: ${DEFAULT-VALUE}).")
-    private int backlog;
+    @Option(names = "--backlog", paramLabel = "N", description = "Records in the topics of the first tenant.")
+    private int backlog = 1_000_000;
 
     @Option(
             names = "--workers",
             paramLabel = "N",
-            defaultValue = "4",
-            description = "Members of the group. Each fetches one record at a time (default: ${DEFAULT-VALUE}).")
-    private int groupSize;
+            description = "Members of the group. Each fetches one record at a time.")
+    private int groupSize = 4;
 
-    @Option(
-            names = "--work-ms",
-            paramLabel = "N",
-            defaultValue = "2",
-            description = "Time that a worker spends on each record (default: ${DEFAULT-VALUE}).")
-    private int workMs;
+    @Option(names = "--work-ms", paramLabel = "N", description = "Time that a worker spends on each record.")
+    private int workMs = 2;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            defaultValue = "200",
-            description = "Records per second to random topics of the other tenants (default: ${DEFAULT-VALUE}).")
-    private int rate;
+            description = "Records per second to random topics of the other tenants.")
+    private int rate = 200;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            defaultValue = "12",
-            description =
-                    "Duration of each measurement, and of the unmeasured load before it (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+            description = "Duration of each measurement, and of the unmeasured load before it.")
+    private int seconds = 12;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private JobLedger ledger;

@@ -32,44 +32,29 @@ public final class RoutingCommand extends RoutingExperiment {
             paramLabel = "error|periodic|watch,...",
             split = ",",
             defaultValue = "error,periodic,watch",
-            description = "Modes to run, in order (default: ${DEFAULT-VALUE}).")
+            description = "Modes to run, in order.")
     private List<String> ways = new ArrayList<>();
 
     @Option(
             names = "--kind",
             paramLabel = "elect|stop|kill",
-            defaultValue = "elect",
-            description = "Cause of leader changes: elections, SIGTERM or SIGKILL (default: ${DEFAULT-VALUE}).")
-    private String kind;
+            description = "Cause of leader changes: elections, SIGTERM or SIGKILL.")
+    private String kind = "elect";
 
-    @Option(
-            names = "--changes",
-            paramLabel = "N",
-            defaultValue = "60",
-            description = "Elections or node restarts per mode (default: ${DEFAULT-VALUE}).")
-    private int changes;
+    @Option(names = "--changes", paramLabel = "N", description = "Elections or node restarts per mode.")
+    private int changes = 60;
 
-    @Option(
-            names = "--pause-ms",
-            defaultValue = "300",
-            description = "Pause after each change (default: ${DEFAULT-VALUE}).")
-    private long pauseMs;
+    @Option(names = "--pause-ms", description = "Pause after each change.")
+    private long pauseMs = 300;
 
-    @Option(
-            names = "--interval-ms",
-            defaultValue = "1000",
-            description = "Refresh interval of the periodic mode (default: ${DEFAULT-VALUE}).")
-    private long intervalMs;
+    @Option(names = "--interval-ms", description = "Refresh interval of the periodic mode.")
+    private long intervalMs = 1_000;
 
-    @Option(names = "--rate", defaultValue = "2000", description = "Records per second (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", description = "Records per second.")
+    private int rate = 2_000;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "Warm-up time per mode (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time per mode.")
+    private int warmUpSeconds = 10;
 
     @Override
     boolean run(Path directory) throws IOException, InterruptedException {

@@ -13,17 +13,14 @@ import picocli.CommandLine.Option;
 /** The options and life cycle that the routing experiments share. */
 abstract class RoutingExperiment extends PerfCommand {
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "12",
-            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
-    int partitions;
+    @Option(names = "--partitions", description = "Partitions of the topic.")
+    int partitions = 12;
 
-    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
-    int size;
+    @Option(names = "--size", description = "Value size in bytes.")
+    int size = 1024;
 
-    @Option(names = "--heap", defaultValue = "512m", description = "Heap size per node (default: ${DEFAULT-VALUE}).")
-    String heap;
+    @Option(names = "--heap", description = "Heap size per node.")
+    String heap = "512m";
 
     @Override
     public final Integer call() throws Exception {

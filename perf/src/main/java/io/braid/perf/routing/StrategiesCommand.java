@@ -25,27 +25,17 @@ final class StrategiesCommand extends RoutingExperiment {
             paramLabel = "direct|watch|gateway,...",
             split = ",",
             defaultValue = "direct,watch,gateway",
-            description = "Strategies to run, in order (default: ${DEFAULT-VALUE}).")
+            description = "Strategies to run, in order.")
     private List<String> only = new ArrayList<>();
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "4",
-            description = "Duration of each measurement on the healthy cluster (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Duration of each measurement on the healthy cluster.")
+    private int seconds = 4;
 
-    @Option(
-            names = "--turns",
-            defaultValue = "5",
-            description =
-                    "Measurements per strategy on the healthy cluster, after one warm-up (default: ${DEFAULT-VALUE}).")
-    private int turns;
+    @Option(names = "--turns", description = "Measurements per strategy on the healthy cluster, after one warm-up.")
+    private int turns = 5;
 
-    @Option(
-            names = "--rate",
-            defaultValue = "500",
-            description = "Records per second in the latency measurements (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", description = "Records per second in the latency measurements.")
+    private int rate = 500;
 
     @Override
     boolean run(Path directory) throws IOException, InterruptedException {

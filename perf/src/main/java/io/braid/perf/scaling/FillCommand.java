@@ -34,35 +34,23 @@ public final class FillCommand extends PerfCommand {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Node configuration; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "1000000",
-            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions of the topic.")
+    private int partitions = 1_000_000;
 
-    @Option(names = "--rounds", defaultValue = "1", description = "Records per partition (default: ${DEFAULT-VALUE}).")
-    private int rounds;
+    @Option(names = "--rounds", description = "Records per partition.")
+    private int rounds = 1;
 
-    @Option(names = "--record-bytes", defaultValue = "1024", description = "Value size (default: ${DEFAULT-VALUE}).")
-    private int recordBytes;
+    @Option(names = "--record-bytes", description = "Value size.")
+    private int recordBytes = 1024;
 
-    @Option(
-            names = "--batch-partitions",
-            defaultValue = "1000",
-            description = "Partitions per request, one batch each (default: ${DEFAULT-VALUE}).")
-    private int partitionsPerRequest;
+    @Option(names = "--batch-partitions", description = "Partitions per request, one batch each.")
+    private int partitionsPerRequest = 1_000;
 
-    @Option(
-            names = "--connections",
-            defaultValue = "2",
-            description = "Concurrent connections (default: ${DEFAULT-VALUE}).")
-    private int connections;
+    @Option(names = "--connections", description = "Concurrent connections.")
+    private int connections = 2;
 
-    @Option(
-            names = "--in-flight",
-            defaultValue = "4",
-            description = "In-flight requests per connection (default: ${DEFAULT-VALUE}).")
-    private int inFlight;
+    @Option(names = "--in-flight", description = "In-flight requests per connection.")
+    private int inFlight = 4;
 
     @Option(
             names = "--idempotent",

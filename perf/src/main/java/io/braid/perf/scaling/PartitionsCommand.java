@@ -40,73 +40,38 @@ public final class PartitionsCommand extends PerfCommand {
             paramLabel = "N,...",
             split = ",",
             defaultValue = "1000,10000,100000,1000000",
-            description = "Partition counts, ascending (default: ${DEFAULT-VALUE}).")
+            description = "Partition counts, ascending.")
     private List<Integer> counts;
 
-    @Option(
-            names = "--per-topic",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Partitions per topic; Apache Kafka rejects 10,000 (default: ${DEFAULT-VALUE}).")
-    private int perTopic;
+    @Option(names = "--per-topic", paramLabel = "N", description = "Partitions per topic; Apache Kafka rejects 10,000.")
+    private int perTopic = 1_000;
 
-    @Option(
-            names = "--record-bytes",
-            paramLabel = "N",
-            defaultValue = "1024",
-            description = "Value size (default: ${DEFAULT-VALUE}).")
-    private int recordBytes;
+    @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
+    private int recordBytes = 1024;
 
-    @Option(
-            names = "--limit",
-            paramLabel = "SECONDS",
-            defaultValue = "600",
-            description = "Timeout per step; exceeding it ends the series (default: ${DEFAULT-VALUE}).")
-    private int limitSeconds;
+    @Option(names = "--limit", paramLabel = "SECONDS", description = "Timeout per step; exceeding it ends the series.")
+    private int limitSeconds = 600;
 
     @Option(names = "--no-restarts", description = "Skip the restarts.")
     private boolean noRestarts;
 
-    @Option(
-            names = "--nodes",
-            defaultValue = "1",
-            description = "1, or 3 to measure failover with three replicas (default: ${DEFAULT-VALUE}).")
-    private int nodes;
+    @Option(names = "--nodes", description = "1, or 3 to measure failover with three replicas.")
+    private int nodes = 1;
 
-    @Option(
-            names = "--loaded",
-            paramLabel = "N",
-            defaultValue = "48",
-            description = "Failover: additional partitions under load (default: ${DEFAULT-VALUE}).")
-    private int loaded;
+    @Option(names = "--loaded", paramLabel = "N", description = "Failover: additional partitions under load.")
+    private int loaded = 48;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "2400",
-            description = "Failover: total records per second (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Failover: total records per second.")
+    private int rate = 2_400;
 
-    @Option(
-            names = "--before",
-            paramLabel = "SECONDS",
-            defaultValue = "15",
-            description = "Failover: load duration before the kill (default: ${DEFAULT-VALUE}).")
-    private int beforeSeconds;
+    @Option(names = "--before", paramLabel = "SECONDS", description = "Failover: load duration before the kill.")
+    private int beforeSeconds = 15;
 
-    @Option(
-            names = "--after",
-            paramLabel = "SECONDS",
-            defaultValue = "25",
-            description = "Failover: load duration after the kill (default: ${DEFAULT-VALUE}).")
-    private int afterSeconds;
+    @Option(names = "--after", paramLabel = "SECONDS", description = "Failover: load duration after the kill.")
+    private int afterSeconds = 25;
 
-    @Option(
-            names = "--kill",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "Failover: nodes to kill together (default: ${DEFAULT-VALUE}).")
-    private int kills;
+    @Option(names = "--kill", paramLabel = "N", description = "Failover: nodes to kill together.")
+    private int kills = 1;
 
     @Option(
             names = "--kill-controller",
@@ -116,17 +81,12 @@ public final class PartitionsCommand extends PerfCommand {
     @Option(
             names = "--down",
             paramLabel = "SECONDS",
-            defaultValue = "0",
             description = "Failover: restart the nodes after this time and measure their recovery; 0 disables the"
-                    + " restart (default: ${DEFAULT-VALUE}).")
+                    + " restart.")
     private int downSeconds;
 
-    @Option(
-            names = "--client",
-            paramLabel = "kafka|braid",
-            defaultValue = "kafka",
-            description = "Failover: client library (default: ${DEFAULT-VALUE}).")
-    private String client;
+    @Option(names = "--client", paramLabel = "kafka|braid", description = "Failover: client library.")
+    private String client = "kafka";
 
     @Option(
             names = "--data",

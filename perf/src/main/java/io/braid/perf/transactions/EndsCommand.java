@@ -25,29 +25,20 @@ final class EndsCommand extends CoordinatorCommand {
     private static final Set<TransactionState> UNENDED =
             Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
 
-    @Option(
-            names = "--records",
-            defaultValue = "10",
-            description = "Records per transaction (default: ${DEFAULT-VALUE}).")
-    private int records;
+    @Option(names = "--records", description = "Records per transaction.")
+    private int records = 10;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "3",
-            description = "Partitions, written round-robin (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions, written round-robin.")
+    private int partitions = 3;
 
-    @Option(
-            names = "--per-topic",
-            defaultValue = "1000",
-            description = "Maximum partitions per topic (default: ${DEFAULT-VALUE}).")
-    private int perTopic;
+    @Option(names = "--per-topic", description = "Maximum partitions per topic.")
+    private int perTopic = 1_000;
 
-    @Option(names = "--replicas", defaultValue = "1", description = "Replication factor (default: ${DEFAULT-VALUE}).")
-    private int replicas;
+    @Option(names = "--replicas", description = "Replication factor.")
+    private int replicas = 1;
 
-    @Option(names = "--size", defaultValue = "100", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
-    private int size;
+    @Option(names = "--size", description = "Value size in bytes.")
+    private int size = 100;
 
     @Option(
             names = "--await-end",
@@ -55,15 +46,11 @@ final class EndsCommand extends CoordinatorCommand {
                     + " latency too (endedP50Ms, ...).")
     private boolean awaitEnd;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "5",
-            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    private int warmUpSeconds = 5;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Measurement time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 20;
 
     private final LatencyRecorder committed = new LatencyRecorder();
     private final LatencyRecorder ended = new LatencyRecorder();

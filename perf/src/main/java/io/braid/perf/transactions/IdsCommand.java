@@ -26,11 +26,8 @@ final class IdsCommand extends CoordinatorCommand {
     private static final int TIMEOUT_MS = 60_000;
     private static final int IN_FLIGHT = 64;
 
-    @Option(
-            names = "--ids",
-            defaultValue = "100000",
-            description = "Number of transactional ids (default: ${DEFAULT-VALUE}).")
-    private int ids;
+    @Option(names = "--ids", description = "Number of transactional ids.")
+    private int ids = 100_000;
 
     @Override
     public Integer call() throws Exception {

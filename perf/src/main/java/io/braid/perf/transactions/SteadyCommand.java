@@ -24,42 +24,29 @@ final class SteadyCommand extends CoordinatorCommand {
             paramLabel = "MS,...",
             split = ",",
             defaultValue = "0,100",
-            description = "Commit intervals; 0 disables transactions (default: ${DEFAULT-VALUE}).")
+            description = "Commit intervals; 0 disables transactions.")
     private List<Integer> intervalsMs;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "16",
-            description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Partitions of the topic.")
+    private int partitions = 16;
 
-    @Option(names = "--replicas", defaultValue = "1", description = "Replication factor (default: ${DEFAULT-VALUE}).")
-    private int replicas;
+    @Option(names = "--replicas", description = "Replication factor.")
+    private int replicas = 1;
 
-    @Option(names = "--size", defaultValue = "1024", description = "Value size in bytes (default: ${DEFAULT-VALUE}).")
-    private int size;
+    @Option(names = "--size", description = "Value size in bytes.")
+    private int size = 1024;
 
-    @Option(
-            names = "--batch",
-            defaultValue = "131072",
-            description = "Maximum batch size in bytes (default: ${DEFAULT-VALUE}).")
-    private int batch;
+    @Option(names = "--batch", description = "Maximum batch size in bytes.")
+    private int batch = 128 << 10;
 
-    @Option(
-            names = "--reps",
-            defaultValue = "1",
-            description = "Repetitions, alternating between the intervals (default: ${DEFAULT-VALUE}).")
-    private int reps;
+    @Option(names = "--reps", description = "Repetitions, alternating between the intervals.")
+    private int reps = 1;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "5",
-            description = "Warm-up time (default: ${DEFAULT-VALUE}).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
+    private int warmUpSeconds = 5;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Measurement time (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Measurement time.")
+    private int seconds = 15;
 
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();

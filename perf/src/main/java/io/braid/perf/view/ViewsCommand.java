@@ -60,55 +60,29 @@ public final class ViewsCommand extends PerfCommand {
             "log.rewrite.interval.ms", "1000",
             "log.rewrite.bytes.per.second", "1000000000");
 
-    @Option(
-            names = "--topics",
-            paramLabel = "N",
-            defaultValue = "1000000",
-            description = "Topics in the view (default: ${DEFAULT-VALUE}).")
-    private int topics;
+    @Option(names = "--topics", paramLabel = "N", description = "Topics in the view.")
+    private int topics = 1_000_000;
 
-    @Option(
-            names = "--records",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Records per topic (default: ${DEFAULT-VALUE}).")
-    private int records;
+    @Option(names = "--records", paramLabel = "N", description = "Records per topic.")
+    private int records = 5;
 
-    @Option(
-            names = "--record-bytes",
-            paramLabel = "N",
-            defaultValue = "100",
-            description = "Value size (default: ${DEFAULT-VALUE}).")
-    private int recordBytes;
+    @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
+    private int recordBytes = 100;
 
-    @Option(
-            names = "--members",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "Members of the consumer group (default: ${DEFAULT-VALUE}).")
-    private int members;
+    @Option(names = "--members", paramLabel = "N", description = "Members of the consumer group.")
+    private int members = 1;
 
-    @Option(
-            names = "--reps",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Reads of each, after one warm-up read (default: ${DEFAULT-VALUE}).")
-    private int reps;
+    @Option(names = "--reps", paramLabel = "N", description = "Reads of each, after one warm-up read.")
+    private int reps = 3;
 
-    @Option(
-            names = "--rate",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Records per second in the latency measurement (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Records per second in the latency measurement.")
+    private int rate = 1_000;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            defaultValue = "30",
-            description =
-                    "Duration of the latency measurement; the first third is a warm-up (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+            description = "Duration of the latency measurement; the first third is a warm-up.")
+    private int seconds = 30;
 
     @Option(names = "--sorted", description = "Sort all segments before reading.")
     private boolean sorted;
@@ -120,19 +94,11 @@ public final class ViewsCommand extends PerfCommand {
                     + " directory; perf/compare.sh --fetch prints one.")
     private Optional<Path> besideKafka = Optional.empty();
 
-    @Option(
-            names = "--kafka-topics",
-            paramLabel = "N",
-            defaultValue = "5000",
-            description = "Topics on Apache Kafka, which supports fewer (default: ${DEFAULT-VALUE}).")
-    private int kafkaTopics;
+    @Option(names = "--kafka-topics", paramLabel = "N", description = "Topics on Apache Kafka, which supports fewer.")
+    private int kafkaTopics = 5_000;
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            defaultValue = "1g",
-            description = "Heap size of the node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size of the node.")
+    private String heap = "1g";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of the Braid node; repeatable.")
     private Map<String, String> settings = new HashMap<>();

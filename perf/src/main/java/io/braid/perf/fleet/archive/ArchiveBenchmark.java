@@ -29,12 +29,8 @@ abstract class ArchiveBenchmark extends PerfCommand {
         void run(ArchiveNodes nodes) throws Exception;
     }
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            defaultValue = "1g",
-            description = "Heap size per node (default: ${DEFAULT-VALUE}).")
-    private String heap;
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node.")
+    private String heap = "1g";
 
     @Option(
             names = "--set",
@@ -47,15 +43,11 @@ abstract class ArchiveBenchmark extends PerfCommand {
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "${sys:java.io.tmpdir}",
-            description = "Parent of the temporary directory for the nodes and the store (default: ${DEFAULT-VALUE}).")
+            description = "Parent of the temporary directory for the nodes and the store.")
     private Path data;
 
-    @Option(
-            names = "--limit",
-            paramLabel = "SECONDS",
-            defaultValue = "120",
-            description = "Fail if a step makes no progress for this long (default: ${DEFAULT-VALUE}).")
-    private int limitSeconds;
+    @Option(names = "--limit", paramLabel = "SECONDS", description = "Fail if a step makes no progress for this long.")
+    private int limitSeconds = 120;
 
     /** Validates the options, runs the benchmark and adds its results. */
     abstract void measure(ResultLine line) throws Exception;

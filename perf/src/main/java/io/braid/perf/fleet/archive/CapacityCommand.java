@@ -16,35 +16,20 @@ import picocli.CommandLine.Option;
         name = "capacity",
         description = "Write far more than the local retention to many partitions, and verify every record.")
 final class CapacityCommand extends ArchiveBenchmark {
-    @Option(
-            names = "--gb",
-            defaultValue = "20",
-            description = "Data to write, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "20", description = "Data to write, in 10^9 bytes.")
     private double gb;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "1000000",
-            description = "Number of partitions (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Number of partitions.")
+    private int partitions = 1_000_000;
 
-    @Option(
-            names = "--record-bytes",
-            defaultValue = "1024",
-            description = "Value size; each record is a batch (default: ${DEFAULT-VALUE}).")
-    private int recordBytes;
+    @Option(names = "--record-bytes", description = "Value size; each record is a batch.")
+    private int recordBytes = 1024;
 
-    @Option(
-            names = "--local-mib",
-            defaultValue = "1024",
-            description = "Sum of local.retention.bytes over all partitions, in MiB (default: ${DEFAULT-VALUE}).")
-    private int localMib;
+    @Option(names = "--local-mib", description = "Sum of local.retention.bytes over all partitions, in MiB.")
+    private int localMib = 1024;
 
-    @Option(
-            names = "--idle-seconds",
-            defaultValue = "15",
-            description = "Time in which the idle node's requests are counted (default: ${DEFAULT-VALUE}).")
-    private int idleSeconds;
+    @Option(names = "--idle-seconds", description = "Time in which the idle node's requests are counted.")
+    private int idleSeconds = 15;
 
     @Override
     void measure(ResultLine line) throws Exception {

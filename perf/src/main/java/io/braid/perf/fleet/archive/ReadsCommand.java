@@ -30,41 +30,23 @@ final class ReadsCommand extends ArchiveBenchmark {
     private static final int PROBES = 16;
     private static final long READ_AHEAD_MS = 200;
 
-    @Option(
-            names = "--gb",
-            defaultValue = "2",
-            description = "Size of the busy partition, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "2", description = "Size of the busy partition, in 10^9 bytes.")
     private double gb;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "20000",
-            description = "Number of cold partitions (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Number of cold partitions.")
+    private int partitions = 20_000;
 
-    @Option(
-            names = "--delay-ms",
-            defaultValue = "30",
-            description = "Delay of every request to the store (default: ${DEFAULT-VALUE}).")
-    private int delayMs;
+    @Option(names = "--delay-ms", description = "Delay of every request to the store.")
+    private int delayMs = 30;
 
-    @Option(
-            names = "--rate",
-            defaultValue = "1000",
-            description = "Records per second of the producer (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", description = "Records per second of the producer.")
+    private int rate = 1_000;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "4",
-            description = "Time per round in which the producer runs alone (default: ${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Time per round in which the producer runs alone.")
+    private int seconds = 4;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            description = "Reads from each source; the results are medians (default: ${DEFAULT-VALUE}).")
-    private int rounds;
+    @Option(names = "--rounds", description = "Reads from each source; the results are medians.")
+    private int rounds = 5;
 
     /** One read, with the producer's p99 latency during and before it. */
     private record Round(double mbPerS, double cpuSecondsPerGb, double p99Ms, double aloneP99Ms, double timerP99Ms) {}

@@ -22,29 +22,17 @@ final class ReplaceCommand extends ArchiveBenchmark {
     private static final int REPLACED = 2;
     private static final int PROBES = 20;
 
-    @Option(
-            names = "--gb",
-            defaultValue = "20",
-            description = "Data of the broker, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--gb", defaultValue = "20", description = "Data of the broker, in 10^9 bytes.")
     private double gb;
 
-    @Option(
-            names = "--tail-gb",
-            defaultValue = "0.2",
-            description = "Additional data that is not yet archived (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--tail-gb", defaultValue = "0.2", description = "Additional data that is not yet archived.")
     private double tailGb;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "240",
-            description = "Number of partitions (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Number of partitions.")
+    private int partitions = 240;
 
-    @Option(
-            names = "--delay-ms",
-            defaultValue = "30",
-            description = "Delay of the new broker's requests to the store (default: ${DEFAULT-VALUE}).")
-    private int delayMs;
+    @Option(names = "--delay-ms", description = "Delay of the new broker's requests to the store.")
+    private int delayMs = 30;
 
     @Override
     void measure(ResultLine line) throws Exception {

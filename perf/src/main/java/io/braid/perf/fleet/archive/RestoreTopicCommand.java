@@ -17,14 +17,11 @@ import picocli.CommandLine.Option;
 final class RestoreTopicCommand extends ArchiveBenchmark {
     private static final int RECORD_BYTES = 1000;
 
-    @Option(names = "--topics", defaultValue = "100000", description = "Number of topics (default: ${DEFAULT-VALUE}).")
-    private int topics;
+    @Option(names = "--topics", description = "Number of topics.")
+    private int topics = 100_000;
 
-    @Option(
-            names = "--records",
-            defaultValue = "10",
-            description = "Records of 1,000 bytes per topic (default: ${DEFAULT-VALUE}).")
-    private int records;
+    @Option(names = "--records", description = "Records of 1,000 bytes per topic.")
+    private int records = 10;
 
     @Override
     void measure(ResultLine line) throws Exception {

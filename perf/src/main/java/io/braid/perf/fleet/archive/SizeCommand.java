@@ -24,14 +24,11 @@ final class SizeCommand extends ArchiveBenchmark {
     private static final int REPORT_INTERVAL_MS = 60_000;
     private static final List<String> STATES = List.of("idle", "moving", "charging", "maintenance");
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "50000",
-            description = "Number of devices, each with a partition and a producer id (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Number of devices, each with a partition and a producer id.")
+    private int partitions = 50_000;
 
-    @Option(names = "--records", defaultValue = "5", description = "Records per device (default: ${DEFAULT-VALUE}).")
-    private int records;
+    @Option(names = "--records", description = "Records per device.")
+    private int records = 5;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private long producedBytes;

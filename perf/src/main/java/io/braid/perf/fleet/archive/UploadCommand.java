@@ -35,20 +35,14 @@ final class UploadCommand extends ArchiveBenchmark {
     @Option(
             names = "--gb",
             defaultValue = "3",
-            description = "Data in 128 KiB batches of 1 KiB records, in 10^9 bytes (default: ${DEFAULT-VALUE}).")
+            description = "Data in 128 KiB batches of 1 KiB records, in 10^9 bytes.")
     private double gb;
 
-    @Option(
-            names = "--small-gb",
-            defaultValue = "0.3",
-            description = "Data in batches of one 100-byte record (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--small-gb", defaultValue = "0.3", description = "Data in batches of one 100-byte record.")
     private double smallGb;
 
-    @Option(
-            names = "--partitions",
-            defaultValue = "100000",
-            description = "Number of partitions for the small batches (default: ${DEFAULT-VALUE}).")
-    private int partitions;
+    @Option(names = "--partitions", description = "Number of partitions for the small batches.")
+    private int partitions = 100_000;
 
     @Override
     void measure(ResultLine line) throws Exception {
