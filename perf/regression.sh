@@ -6,7 +6,7 @@
 # PREVIOUS selects another commit since 0.2.0, and MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-previous=${PREVIOUS:-81cadcc} # 0.2.0
+previous=${PREVIOUS:-f25ecf0} # 0.3.0
 die() { echo "regression: $*" >&2; exit 2; }
 
 commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") ||

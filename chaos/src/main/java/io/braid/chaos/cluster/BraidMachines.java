@@ -160,9 +160,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         retryQuorumChange("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
         controllers.add(successor);
         launch(successor, addedControllerArguments(successor));
-        if (!awaitReady(successor, COPY_TIMEOUT)) {
-            throw new IOException("node " + successor + " did not become ready; see " + log(successor));
-        }
+        requireReady(successor, COPY_TIMEOUT);
         operateOrFail("shards", "drain", Integer.toString(removed), "--wait");
         operateOrFail("brokers", "remove", Integer.toString(removed));
     }

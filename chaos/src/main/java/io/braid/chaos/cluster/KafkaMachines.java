@@ -81,9 +81,7 @@ public final class KafkaMachines extends LocalCluster implements Machines {
         try (KafkaReplacement replacement = new KafkaReplacement(bootstrap())) {
             replacement.removeController(removed, COPY_TIMEOUT);
             launch(successor);
-            if (!awaitReady(successor, COPY_TIMEOUT)) {
-                throw new IOException("node " + successor + " did not become ready; see " + log(successor));
-            }
+            requireReady(successor, COPY_TIMEOUT);
             replacement.moveReplicas(removed, successor, COPY_TIMEOUT);
             replacement.unregister(removed);
         }

@@ -1,5 +1,6 @@
 package io.braid.chaos.cluster;
 
+import io.braid.perf.measure.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -70,12 +71,10 @@ final class KafkaReplacement implements AutoCloseable {
             });
         }
         await(admin.alterPartitionReassignments(moves).all());
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!await(admin.listPartitionReassignments().reassignments()).isEmpty()) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new IOException("timed out moving replicas from " + from + " to " + to);
-            }
-            Thread.sleep(100);
+        if (!Wait.until(
+                timeout, 100, () -> await(admin.listPartitionReassignments().reassignments())
+                        .isEmpty())) {
+            throw new IOException("timed out moving replicas from " + from + " to " + to);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Runs {@code braid perf} in a separate process, so that workloads do not share JIT profiles. Stateless; blocks. */
 public final class PerfProcess {
@@ -52,27 +56,31 @@ public final class PerfProcess {
         Process process = builder.start();
         Thread hook = new Thread(process::destroy);
         Runtime.getRuntime().addShutdownHook(hook);
-        Thread killer = new Thread(() -> killAfter(process), "tool-limit");
-        killer.setDaemon(true);
-        killer.start();
+
         try {
             process.getOutputStream().close();
-            List<String> errors = new ArrayList<>();
-            Thread reader = new Thread(() -> copyErrors(process, errors), "tool-errors");
-            reader.start();
+            AtomicReference<String> last = new AtomicReference<>("nothing");
             List<Map<String, Object>> lines = new ArrayList<>();
-            try (BufferedReader out =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                for (String line = out.readLine(); line != null; line = out.readLine()) {
-                    if (line.startsWith("{")) {
-                        lines.add(ResultLine.parse(line));
-                    }
-                }
+            Driver readers = new Driver();
+            readers.start(
+                    "tool-results",
+                    () -> forEachLine(process.getInputStream(), line -> {
+                        if (line.startsWith("{")) {
+                            lines.add(ResultLine.parse(line));
+                        }
+                    }));
+            readers.start(
+                    "tool-errors",
+                    () -> forEachLine(process.getErrorStream(), line -> {
+                        last.set(line);
+                        progress.println("  " + line);
+                        progress.flush();
+                    }));
+            if (!process.waitFor(LIMIT.toMinutes(), TimeUnit.MINUTES)) {
+                process.toHandle().destroyForcibly(); // Leaves the streams open for their readers.
             }
             int status = process.waitFor();
-            reader.join();
-            killer.interrupt();
-            String last = errors.isEmpty() ? "nothing" : errors.get(errors.size() - 1);
+            readers.finish();
             return new Outcome(
                     lines, status == 0 ? "" : "the command exited with status " + status + "; last output: " + last);
         } finally {
@@ -81,26 +89,9 @@ public final class PerfProcess {
         }
     }
 
-    private static void killAfter(Process process) {
-        try {
-            if (!process.waitFor(LIMIT.toMinutes(), TimeUnit.MINUTES)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            // The process has exited.
-        }
-    }
-
-    private void copyErrors(Process process, List<String> errors) {
-        try (BufferedReader err =
-                new BufferedReader(new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8))) {
-            for (String line = err.readLine(); line != null; line = err.readLine()) {
-                errors.add(line);
-                progress.println("  " + line);
-                progress.flush();
-            }
-        } catch (IOException e) {
-            errors.add(e.toString());
+    private static void forEachLine(InputStream stream, Consumer<String> action) throws IOException {
+        try (BufferedReader in = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
+            in.lines().forEach(action);
         }
     }
 }
