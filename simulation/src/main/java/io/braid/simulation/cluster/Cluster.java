@@ -26,6 +26,10 @@ public final class Cluster {
     public final Ledger ledger;
     public final List<Machine> machines = new ArrayList<>();
     public final ModelGroup quorum;
+
+    /** The machines that a fault currently affects or has reserved. */
+    public final List<Machine> struck = new ArrayList<>();
+
     /** The settings of every node. In a value, {@code {ip}} stands for the node's address. */
     public final Map<String, String> settings = new TreeMap<>();
     /** Opens a node's connection to the object store, if the settings name one. */

@@ -27,6 +27,10 @@ public final class Machine {
     public final Host host;
     public final SimClock clock;
     public final SimDisk disk;
+
+    /** Whether a fault has ever destroyed log entries after their fsync. */
+    public boolean lostFlushedEntries;
+
     private final Cluster cluster;
     private final World world;
     private SimProcess process;
@@ -77,6 +81,7 @@ public final class Machine {
         }
         if (failure.isPresent()) {
             world.log("exits: " + failure.get());
+            world.check(disk.hasFailed() || disk.wasFull(), "only a faulty disk stops a node", failure::get);
             world.tally.count("nodes exited with an error");
             exit();
         } else {

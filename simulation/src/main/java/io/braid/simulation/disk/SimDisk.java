@@ -49,6 +49,7 @@ public final class SimDisk {
     private Fault fault;
     private int changesLeft;
     private boolean failed;
+    private boolean wasFull;
     private ReadFault readFault;
     private int readsLeft;
     private boolean mappable;
@@ -67,6 +68,7 @@ public final class SimDisk {
         fault = null;
         readFault = null;
         failed = false;
+        wasFull = false;
         return mounted.getPath("/");
     }
 
@@ -82,6 +84,11 @@ public final class SimDisk {
     /** Returns whether the current process has received an I/O error. */
     public boolean hasFailed() {
         return failed;
+    }
+
+    /** Returns whether a change of the current process has failed for lack of space. */
+    public boolean wasFull() {
+        return wasFull;
     }
 
     /** Schedules a fault after a number of successful changes, in place of any scheduled fault. */
@@ -189,6 +196,7 @@ public final class SimDisk {
             strike();
         }
         if (bytes > 0 && isFilled() && bytes > freeBytes()) {
+            wasFull = true;
             throw new IOException("No space left on device");
         }
     }

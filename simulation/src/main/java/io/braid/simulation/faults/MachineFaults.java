@@ -6,9 +6,10 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Host;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** Faults that a cluster must survive without losing a record. Each ends by itself. */
 public final class MachineFaults implements Workload {
@@ -20,15 +21,10 @@ public final class MachineFaults implements Workload {
             "braid-log-background",
             "braid-network",
             "braid-flush");
+    private static final long SESSION_TIMEOUT_MS = 3_000;
 
     private final Cluster cluster;
     private final World world;
-    private final List<Machine> struck = new ArrayList<>();
-
-    /** Starts a fault, and returns its repair. */
-    private interface Fault {
-        Runnable strike(Machine machine, SeededRandom random) throws Exception;
-    }
 
     public MachineFaults(Cluster cluster) {
         this.cluster = cluster;
@@ -37,55 +33,78 @@ public final class MachineFaults implements Workload {
 
     @Override
     public List<Action> actions() {
+        Outages outages = new Outages(cluster);
         return List.of(
-                fault("kill", 20, (machine, random) -> {
+                outages.harmless("kill", 20, (machine, random) -> {
                     machine.kill();
                     return machine::start;
                 }),
-                fault("restart", 10, (machine, random) -> {
+                outages.harmless("restart", 10, (machine, random) -> {
                     machine.stop();
                     return machine::start;
                 }),
-                fault("pause", 10, (machine, random) -> {
+                outages.harmless("pause", 8, (machine, random) -> {
                     machine.process().pause();
                     return machine.process()::resume;
                 }),
-                fault(
+                outages.harmless(
                         "isolate",
-                        10,
-                        (machine, random) ->
-                                world.network.cut((from, to) -> from == machine.host || to == machine.host)),
-                fault("cut a link", 10, (machine, random) -> {
-                    Host other = random.pick(cluster.machines).host;
-                    return world.network.cut((from, to) -> from == machine.host && to == other);
+                        5,
+                        (machine, random) -> cut((from, to) -> from == machine.host || to == machine.host)),
+                outages.harmless("cut one direction", 4, (machine, random) -> {
+                    boolean inbound = random.oneIn(2);
+                    return cut((from, to) -> (inbound ? to : from) == machine.host);
                 }),
-                fault("delay packets", 10, (machine, random) -> {
+                outages.harmless("cut a link", 8, (machine, random) -> {
+                    Host other = random.pick(cluster.machines).host;
+                    return cut((from, to) -> from == machine.host && to == other);
+                }),
+                outages.harmless("partition", 15, this::partition),
+                outages.harmless("delay packets", 8, (machine, random) -> {
                     machine.host.delay(random.between(1_000, 300_000));
                     return () -> machine.host.delay(0);
                 }),
-                fault("starve threads", 10, (machine, random) -> {
+                outages.harmless("starve threads", 8, (machine, random) -> {
                     machine.process().starve(random.pick(THREADS), random.between(1_000, 500_000));
                     return () -> machine.process().starve("", 0);
                 }),
+                outages.destructive("power loss", 10, this::losePower),
+                new Action("force a Raft election", 6, random -> cluster.quorum.forceElection()),
                 new Action("reset connections", 10, random -> random.pick(cluster.machines)
                         .host
                         .resetConnections(1 + random.below(4))));
     }
 
-    private Action fault(String name, int weight, Fault fault) {
-        return new Action(name, weight, random -> {
-            Machine machine = random.pick(cluster.machines);
-            // A second fault is rare, so that the cluster makes progress most of the time.
-            if (!struck.contains(machine) && (struck.isEmpty() || random.oneIn(4))) {
-                struck.add(machine);
-                world.log(name + " " + machine);
-                Runnable repair = fault.strike(machine, random);
-                Thread.sleep(random.between(10, random.oneIn(3) ? 8_000 : 1_500));
-                world.log("repair " + machine);
-                repair.run();
-                struck.remove(machine);
+    private SimProcess.Task cut(BiPredicate<Host, Host> dropped) {
+        return world.network.cut(dropped)::run;
+    }
+
+    /** Separates a node from its peers until they replace it. Clients still reach it, so its logs diverge. */
+    private SimProcess.Task partition(Machine machine, SeededRandom random) throws InterruptedException {
+        List<Host> peers = cluster.machines.stream().map(peer -> peer.host).toList();
+        SimProcess.Task reconnect = cut((from, to) ->
+                (from == machine.host && peers.contains(to)) || (to == machine.host && peers.contains(from)));
+        Thread.sleep(SESSION_TIMEOUT_MS);
+        return () -> {
+            if (random.oneIn(4)) {
+                machine.stop();
+            } else if (random.oneIn(3)) {
+                machine.kill();
             }
-        });
+            reconnect.run();
+            machine.start();
+        };
+    }
+
+    private SimProcess.Task losePower(Machine machine, SeededRandom random) {
+        boolean everywhere = "group".equals(cluster.settings.get("flush")) && random.oneIn(2);
+        List<Machine> dark = everywhere ? cluster.machines : List.of(machine);
+        if (!random.oneIn(3)) {
+            // A silent connection stalls a client for 30 s, which doubles the length of the run.
+            dark.forEach(each -> each.host.resetConnections(1));
+        }
+        dark.forEach(Machine::losePower);
+        return () -> dark.forEach(Machine::start);
     }
 
     @Override

@@ -2,11 +2,19 @@ package io.braid.simulation.run;
 
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.faults.ClockJumps;
+import io.braid.simulation.faults.DiskFaults;
+import io.braid.simulation.replication.ColdStateWorkload;
+import io.braid.simulation.replication.PlacementWorkload;
 import java.util.Locale;
 import java.util.function.Function;
 
 /** The features that a run combines, in the order in which they start. To add one, write a {@link Workload} and list it here. */
 public enum Feature {
+    COLD_STATE(ColdStateWorkload::new),
+    PLACEMENT(PlacementWorkload::new),
+    DISKS(DiskFaults::new),
+    CLOCK_JUMPS(ClockJumps::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

@@ -11,6 +11,7 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.MachineFaults;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.records.RecordWorkload;
+import io.braid.simulation.replication.ReplicationChecks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +67,8 @@ final class Simulation {
     private void phases() throws Exception {
         Cluster cluster = new Cluster(world, "node", (int) world.random("size").between(3, 4));
         Bugs.named(plan.bug()).plant().accept(cluster);
-        List<Workload> workloads = new ArrayList<>(List.of(new MachineFaults(cluster), new RecordWorkload(cluster)));
+        List<Workload> workloads = new ArrayList<>(
+                List.of(new MachineFaults(cluster), new ReplicationChecks(cluster), new RecordWorkload(cluster)));
         plan.features().forEach(feature -> workloads.add(feature.workload.apply(cluster)));
         cluster.start();
         for (Workload workload : workloads) {

@@ -1,0 +1,35 @@
+package io.braid.simulation.faults;
+
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Workload;
+import java.util.List;
+
+/** Steps the nodes' wall clocks forward and backward. The checks of all other features must still hold. */
+public final class ClockJumps implements Workload {
+    public static final long MAX_ERROR_MS = 10_000;
+
+    private final Cluster cluster;
+
+    public ClockJumps(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(new Action("step a clock", 100, random -> {
+            Machine machine = random.pick(cluster.machines);
+            long errorMs = random.between(-MAX_ERROR_MS, MAX_ERROR_MS);
+            cluster.world.log("the wall clock of " + machine + " is off by " + errorMs + " ms");
+            cluster.world.tally.count("clock jumps");
+            machine.clock.wallError(errorMs);
+        }));
+    }
+
+    /** Steps all clocks forward, so that the run need not wait for the deadlines that a fast clock has set. */
+    @Override
+    public void heal() {
+        cluster.machines.forEach(machine -> machine.clock.wallError(MAX_ERROR_MS));
+    }
+}

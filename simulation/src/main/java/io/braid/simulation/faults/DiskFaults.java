@@ -1,0 +1,156 @@
+package io.braid.simulation.faults;
+
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.LogPosition;
+import io.braid.log.write.FlushMark;
+import io.braid.log.write.SegmentWriter;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.disk.SimDisk;
+import io.braid.simulation.kernel.SimProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Slow, full, failing, corrupt and replaced disks. The operator repairs each as the manual describes. */
+public final class DiskFaults implements Workload {
+    /** The threads that read data which a node verifies and can obtain again. Consumers verify their own reads. */
+    private static final Pattern VERIFIED_READERS = Pattern.compile("braid-(state|replica)-reader.*");
+
+    private final Cluster cluster;
+    private final List<String> directories;
+
+    public DiskFaults(Cluster cluster) {
+        this.cluster = cluster;
+        directories = cluster.world.random("disks").oneIn(3) ? List.of("/data", "/data2") : List.of("/data");
+        cluster.set("log.dirs=" + String.join(",", directories));
+    }
+
+    @Override
+    public List<Action> actions() {
+        Outages outages = new Outages(cluster);
+        return List.of(
+                outages.harmless("slow disk", 15, DiskFaults::slowDown),
+                outages.harmless("full disk", 15, (machine, random) -> {
+                    machine.disk.fill(random.oneIn(3) ? 0 : random.below(400_000));
+                    return machine.disk::heal;
+                }),
+                outages.harmless("failing disk", 15, (machine, random) -> {
+                    machine.disk.strikeAfter(
+                            random.below(60), random.pick(List.of(SimDisk.Fault.FAIL, SimDisk.Fault.FAIL_ONCE)));
+                    return () -> repair(machine);
+                }),
+                outages.harmless("kill during a change", 15, DiskFaults::killDuringChange),
+                outages.harmless("faulty reads", 10, DiskFaults::disturbReads),
+                outages.destructive("corrupt a file", 10, this::corruptDerivedFile),
+                outages.destructive("lose flushed entries", 15, this::loseFlushedEntries),
+                outages.destructive("replace a disk", 10, this::replace));
+    }
+
+    private static SimProcess.Task slowDown(Machine machine, SeededRandom random) {
+        long maxMs = random.pick(List.of(2, 20, 200));
+        machine.disk.useLatency(access -> {
+            try {
+                if (access == SimDisk.Access.FSYNC || random.oneIn(4)) {
+                    Thread.sleep(random.between(1, maxMs));
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        return () -> repair(machine);
+    }
+
+    /** Strikes a node that is running, shutting down or recovering. */
+    private static SimProcess.Task killDuringChange(Machine machine, SeededRandom random) throws Exception {
+        if (random.oneIn(3)) {
+            machine.kill();
+            machine.start();
+        }
+        machine.disk.strikeAfter(random.below(60), SimDisk.Fault.KILL);
+        if (machine.isServing() && random.oneIn(2)) {
+            machine.stop();
+        }
+        return () -> repair(machine);
+    }
+
+    private static SimProcess.Task disturbReads(Machine machine, SeededRandom random) {
+        SimDisk.ReadFault fault = random.oneIn(3) ? SimDisk.ReadFault.FAIL : SimDisk.ReadFault.CORRUPT;
+        machine.disk.useLatency(access -> {
+            boolean strikes =
+                    VERIFIED_READERS.matcher(Thread.currentThread().getName()).matches() && random.oneIn(3);
+            machine.disk.strikeAfterReads(0, strikes ? fault : null);
+        });
+        return () -> repair(machine);
+    }
+
+    /** Ends the fault. A directory that has failed stays offline until its node restarts. */
+    private static void repair(Machine machine) throws Exception {
+        machine.disk.useLatency(access -> {});
+        machine.disk.heal();
+        if (machine.disk.hasFailed()) {
+            machine.stop();
+        }
+        machine.start();
+    }
+
+    /** Flips a bit in a file that the node can rebuild from its log. */
+    private SimProcess.Task corruptDerivedFile(Machine machine, SeededRandom random) throws Exception {
+        machine.stop();
+        List<Path> files = find(
+                machine.disk.mount(),
+                random.pick(List.of("checkpoint-.*", "state-.*", ".*\\.idx", "forced|log.properties")));
+        if (!files.isEmpty()) {
+            Path file = random.pick(files);
+            cluster.world.log("corrupt " + file);
+            machine.disk.corrupt(file);
+        }
+        return machine::start;
+    }
+
+    /** Cuts each active segment before its flushed position, like a disk that ignores fsync. */
+    private SimProcess.Task loseFlushedEntries(Machine machine, SeededRandom random) throws IOException {
+        machine.kill();
+        machine.lostFlushedEntries = true;
+        for (Path file : find(machine.disk.mount(), ".*\\.cq4")) {
+            long mark = FlushMark.read(file.getParent().resolveSibling("forced"));
+            if (LogPosition.position(mark) > 0
+                    && file.equals(SegmentWriter.cycleFile(file.getParent(), LogPosition.segment(mark)))) {
+                long size = random.between(0, LogPosition.position(mark) - EntryHeader.SIZE);
+                cluster.world.log(
+                        "cut " + file + " to " + size + " of " + LogPosition.position(mark) + " flushed bytes");
+                DurableFiles.truncate(file, size);
+            }
+        }
+        machine.start();
+        return cluster::awaitServing;
+    }
+
+    /** Empties a log directory. A controller keeps its metadata, as if that had a separate disk. */
+    private SimProcess.Task replace(Machine machine, SeededRandom random) throws IOException {
+        machine.kill();
+        Path directory = machine.disk.mount().resolve(random.pick(directories));
+        for (Path child : DurableFiles.list(directory)) {
+            if (!child.getFileName().toString().equals("metadata")) {
+                DurableFiles.deleteTree(child);
+            }
+        }
+        DurableFiles.force(directory);
+        return machine::start;
+    }
+
+    private static List<Path> find(Path root, String namePattern) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(file -> file.toString().contains("/shards/")
+                            && file.getFileName().toString().matches(namePattern))
+                    .toList();
+        }
+    }
+}

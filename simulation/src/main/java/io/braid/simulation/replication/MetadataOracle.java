@@ -1,0 +1,126 @@
+package io.braid.simulation.replication;
+
+import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.Command;
+import io.braid.controller.MetadataState;
+import io.braid.controller.Proposal;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.World;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Checks each decision about a shard, and that all nodes derive the same images from the metadata log. */
+final class MetadataOracle {
+    private final World world;
+    private final Consumer<ShardImage> onShardChanged;
+    private final NavigableMap<Long, ClusterImage> images =
+            new TreeMap<>(Map.of(ClusterImage.EMPTY.version(), ClusterImage.EMPTY));
+
+    MetadataOracle(NodeProbes probes, Consumer<ShardImage> onShardChanged) {
+        this.onShardChanged = onShardChanged;
+        world = probes.cluster().world;
+        probes.after(
+                "controller.MetadataState.apply",
+                (machine, call, result) -> onApplied(
+                        machine,
+                        ((MetadataState) call.self()).image(),
+                        (MetadataState.Applied) result,
+                        call.argument(Proposal.class).command()));
+        probes.before(
+                "quorum.ImageHolder.advance",
+                (machine, call, result) -> checkEqual(machine, call.argument(ClusterImage.class)));
+        probes.before("broker.metadata.MetadataHandler.frame", (machine, call, result) -> {
+            ClusterImage served = Probes.read(call.arguments()[3], "image", ClusterImage.class);
+            world.check(
+                    !machine.isServing() || served.version() >= machine.image().version(),
+                    "metadata is never behind",
+                    () -> machine + " responds with " + served + " after " + machine.image());
+        });
+    }
+
+    /** Returns the newest image of any controller. */
+    ClusterImage newest() {
+        return images.lastEntry().getValue();
+    }
+
+    private void checkEqual(Machine machine, ClusterImage image) {
+        world.check(
+                image.equals(images.get(image.version())),
+                "images converge",
+                () -> machine + " has a different " + image);
+    }
+
+    private void onApplied(Machine machine, ClusterImage before, MetadataState.Applied applied, Command cause) {
+        ClusterImage image = applied.state().image();
+        if (image.version() <= newest().version()) {
+            checkEqual(machine, image);
+            return;
+        }
+        images.put(image.version(), image);
+        for (ShardImage shard : image.shards()) {
+            checkShard(shard, image);
+            before.shard(shard.id()).filter(old -> !old.equals(shard)).ifPresent(old -> {
+                world.log(cause.getClass().getSimpleName() + " results in " + shard);
+                checkChange(old, shard, cause);
+                onShardChanged.accept(shard);
+            });
+        }
+    }
+
+    private void checkShard(ShardImage shard, ClusterImage image) {
+        world.check(
+                shard.replicas().containsAll(shard.isr())
+                        && Set.copyOf(shard.isr()).size() == shard.isr().size(),
+                "ISRs are valid",
+                shard::toString);
+        world.check(
+                shard.leader() == ShardImage.NO_LEADER
+                        || (shard.isr().contains(shard.leader()) && LogComparison.isRunning(image, shard.leader())),
+                "leaders are unfenced and in sync",
+                shard::toString);
+        world.check(
+                Set.copyOf(shard.target()).size()
+                                == image.pool(shard.poolId()).orElseThrow().replicationFactor()
+                        && shard.target().containsAll(shard.adding())
+                        && shard.replicas().containsAll(shard.removing()),
+                "moves preserve the replication factor",
+                shard::toString);
+    }
+
+    private void checkChange(ShardImage old, ShardImage shard, Command cause) {
+        Supplier<String> change = () -> shard + " after " + old;
+        boolean elected = shard.leader() != old.leader();
+        world.check(shard.version() > old.version(), "shard versions increase", change);
+        world.check(
+                shard.leaderEpoch() >= old.leaderEpoch() + (elected ? 1 : 0), "at most one leader per epoch", change);
+        // A removed replica deletes its log, so its earlier fetches must not count if it returns.
+        world.check(
+                shard.replicas().containsAll(old.replicas()) || shard.leaderEpoch() > old.leaderEpoch(),
+                "removing a replica ends the epoch",
+                change);
+        // Only a leader or a comparison of the logs knows that a replica has caught up.
+        boolean verified = cause instanceof Command.AlterShard
+                || cause instanceof Command.AlterShards
+                || cause instanceof Command.RecoverShard;
+        world.check(verified || old.isr().containsAll(shard.isr()), "elections are clean", change);
+        if (!shard.replicas().containsAll(old.settledReplicas())) {
+            world.tally.count("shards moved");
+            world.check(
+                    shard.replicas().stream()
+                            .allMatch(id -> old.settledReplicas().contains(id)
+                                    || shard.isr().contains(id)),
+                    "moves preserve the replication factor",
+                    change);
+        }
+        if (cause instanceof Command.RecoverShard) {
+            world.tally.count("recovery elections");
+        }
+    }
+}
