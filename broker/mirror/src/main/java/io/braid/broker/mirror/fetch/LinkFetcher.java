@@ -55,7 +55,7 @@ final class LinkFetcher {
     private final ActiveQueries queries = new ActiveQueries();
     private final StoppedPartitions faults;
     private final Candidates candidates;
-    private final Revisits revisits = new Revisits(nowMs());
+    private final Revisits revisits;
     private final SourceMetadata source;
     private final LocalCopies local;
     /** The partitions whose step needs a request. */
@@ -80,6 +80,7 @@ final class LinkFetcher {
         this.active = new ActiveSet(node.brokerId(), node.settings());
         this.faults = new StoppedPartitions(node.brokerId());
         this.candidates = new Candidates(this, connector, node.feeds());
+        this.revisits = new Revisits(nowMs());
         this.source = new SourceMetadata(this, connector, link.source().clusterId());
         this.local = new LocalCopies(this, node.shards(), node.metadata(), totals);
         applyLimits();
