@@ -1,6 +1,7 @@
 package io.braid.simulation.run;
 
 import io.braid.simulation.cluster.Bug;
+import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.replication.ReplicationBugs;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ public final class Bugs {
     public static List<Bug> all() {
         List<Bug> all = new ArrayList<>(List.of(Bug.NONE));
         all.addAll(ReplicationBugs.ALL);
+        all.addAll(MirrorBugs.all());
         return all;
     }
 

@@ -4,6 +4,7 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
+import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
 import java.util.Locale;
@@ -15,6 +16,7 @@ public enum Feature {
     PLACEMENT(PlacementWorkload::new),
     DISKS(DiskFaults::new),
     CLOCK_JUMPS(ClockJumps::new),
+    MIRRORING(MirrorWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
