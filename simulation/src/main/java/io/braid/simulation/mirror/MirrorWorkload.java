@@ -79,6 +79,7 @@ public final class MirrorWorkload implements Workload {
     }
 
     /** Delays the link's fetches and polls, as a distant source does. That causes lag, and saves events. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The probed method's caller receives the future.
     private static void slowDown(long delayMs) {
         Probes.around(MIRROR + "fetch.SourceBroker.pause", call -> {
             call.arguments()[0] = call.argument(Long.class) + delayMs;
@@ -86,9 +87,8 @@ public final class MirrorWorkload implements Workload {
         });
         Probes.around(MIRROR + "standby.BraidChanges.poll", call -> {
             EventLoop loop = Probes.read(call.self(), "loop", EventLoop.class);
-            return ((CompletableFuture<?>) call.proceed()).thenApplyAsync(page -> page, task -> {
-                var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
-            });
+            return ((CompletableFuture<?>) call.proceed())
+                    .thenApplyAsync(page -> page, task -> loop.schedule(task, delayMs, TimeUnit.MILLISECONDS));
         });
     }
 
