@@ -136,7 +136,7 @@ public final class Probes {
                 break;
             }
             try {
-                Field field = value.getClass().getDeclaredField(name);
+                Field field = field(value.getClass(), name);
                 field.setAccessible(true);
                 value = field.get(value);
             } catch (ReflectiveOperationException e) {
@@ -144,6 +144,17 @@ public final class Probes {
             }
         }
         return type.cast(value);
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        try {
+            return type.getDeclaredField(name);
+        } catch (NoSuchFieldException e) {
+            if (type.getSuperclass() == null) {
+                throw e;
+            }
+            return field(type.getSuperclass(), name);
+        }
     }
 
     /** Removes the probes of the previous run. */

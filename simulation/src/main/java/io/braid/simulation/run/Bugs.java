@@ -3,6 +3,8 @@ package io.braid.simulation.run;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.replication.ReplicationBugs;
+import io.braid.simulation.topics.MoveWorkload;
+import io.braid.simulation.views.ViewWorkload;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +14,8 @@ public final class Bugs {
 
     public static List<Bug> all() {
         List<Bug> all = new ArrayList<>(List.of(Bug.NONE));
+        all.addAll(MoveWorkload.BUGS);
+        all.addAll(ViewWorkload.BUGS);
         all.addAll(ReplicationBugs.ALL);
         all.addAll(MirrorBugs.all());
         return all;

@@ -7,11 +7,25 @@ import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
+import io.braid.simulation.topics.BalancerWorkload;
+import io.braid.simulation.topics.CompactionWorkload;
+import io.braid.simulation.topics.EmptyTopicWorkload;
+import io.braid.simulation.topics.MoveWorkload;
+import io.braid.simulation.topics.RetentionWorkload;
+import io.braid.simulation.topics.TopicWorkload;
+import io.braid.simulation.views.ViewWorkload;
 import java.util.Locale;
 import java.util.function.Function;
 
 /** The features that a run combines, in the order in which they start. To add one, write a {@link Workload} and list it here. */
 public enum Feature {
+    RETENTION(RetentionWorkload::new),
+    COMPACTION(CompactionWorkload::new),
+    MOVES(MoveWorkload::new),
+    VIEWS(ViewWorkload::new),
+    TOPICS(TopicWorkload::new),
+    EMPTY_TOPICS(EmptyTopicWorkload::new),
+    BALANCER(BalancerWorkload::new),
     COLD_STATE(ColdStateWorkload::new),
     PLACEMENT(PlacementWorkload::new),
     DISKS(DiskFaults::new),

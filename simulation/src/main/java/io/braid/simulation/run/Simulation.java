@@ -12,6 +12,7 @@ import io.braid.simulation.faults.MachineFaults;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.records.RecordWorkload;
 import io.braid.simulation.replication.ReplicationChecks;
+import io.braid.simulation.topics.LogVerification;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,6 +71,7 @@ final class Simulation {
         List<Workload> workloads = new ArrayList<>(
                 List.of(new MachineFaults(cluster), new ReplicationChecks(cluster), new RecordWorkload(cluster)));
         plan.features().forEach(feature -> workloads.add(feature.workload.apply(cluster)));
+        workloads.add(new LogVerification(cluster));
         cluster.start();
         for (Workload workload : workloads) {
             workload.start();

@@ -1,0 +1,109 @@
+package io.braid.simulation.topics;
+
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.ledger.Write;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Compacts a shared topic by a rule, which views permit, and a table with tombstones in the pool of compacted topics. */
+public final class CompactionWorkload implements Workload {
+    private static final String SHARED = "app.compacted";
+    private static final String TABLE = "table";
+    private static final List<String> CHANGES = List.of(
+            "compression.type=producer",
+            "compression.type=gzip",
+            "compression.type=zstd",
+            "compression.type=uncompressed",
+            "min.cleanable.dirty.ratio=0",
+            "min.cleanable.dirty.ratio=0.9",
+            "min.compaction.lag.ms=0",
+            "min.compaction.lag.ms=1500",
+            "segment.ms=1000");
+
+    private final Cluster cluster;
+    private final TopicClient client;
+    private final SeededRandom variants;
+    private TopicHistory table;
+    private TopicWriter writer;
+
+    public CompactionWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        client = new TopicClient(cluster);
+        variants = cluster.world.random("compaction");
+        if (variants.oneIn(3)) {
+            // The key map is too small for a partition's keys, so a pass ends early.
+            Probes.skip("io.braid.log.compact.CompactionLimits.mapBytes", 0L);
+        }
+    }
+
+    @Override
+    public void start() throws Exception {
+        Map<String, String> configs =
+                new TreeMap<>(Map.of("max.compaction.lag.ms", Long.toString(variants.between(2_000, 4_000))));
+        cluster.createSharedTopic(SHARED, 2, configs).allowDeletion(this::mayBeReplaced);
+        client.set(SHARED + "*", "cleanup.policy", variants.pick(List.of("compact", "compact,delete")));
+        configs.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "1000"));
+        table = cluster.ledger.add(TABLE, client.create(TABLE, 4, configs).partitionCount());
+        writer = new TopicWriter(cluster, "table-writer").keepWriting(List.of(table));
+        table.allowDeletion(write -> writer.isTombstone(write) || mayBeReplaced(write));
+    }
+
+    /** Returns whether the key may have a later committed record. */
+    private boolean mayBeReplaced(Write write) {
+        List<Write> writes = cluster.ledger.writes();
+        for (int id = writes.size() - 1; id >= 0; id--) {
+            Write other = writes.get(id);
+            if (other.topic == write.topic
+                    && other.key.equals(write.key)
+                    && other != write
+                    && (other.offset() < 0 || other.offset() > write.offset())
+                    && (other.decision.get() == Write.Decision.COMMITTED
+                            || other.decision.get() == Write.Decision.UNKNOWN)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(new Action("change compaction", 15, random -> {
+            String[] change = random.pick(CHANGES).split("=", 2);
+            client.set(random.pick(List.of(SHARED, TABLE)), change[0], change[1]);
+        }));
+    }
+
+    @Override
+    public void drain() throws Exception {
+        writer.flush();
+    }
+
+    @Override
+    public void verify() throws Exception {
+        Map<String, Write> latest = new TreeMap<>();
+        client.readChecked(table).forEach(write -> latest.put(write.key, write));
+        for (Write write : latest.values()) {
+            cluster.world.check(
+                    writer.isTombstone(write) || !isReplaced(write), "a deleted key stays deleted", write::toString);
+        }
+        if (variants.oneIn(3)) {
+            // As in Kafka, the last tombstones stay until their partition has new records.
+            client.awaitReads(() -> client.readChecked(table).stream()
+                    .filter(this::isReplaced)
+                    .map(write -> "compaction to remove " + write)
+                    .toList());
+            cluster.world.tally.count("tables compacted completely");
+        }
+    }
+
+    private boolean isReplaced(Write write) {
+        return table.stored(write.partition).tailMap(write.offset(), false).values().stream()
+                .anyMatch(later -> later.key.equals(write.key));
+    }
+}

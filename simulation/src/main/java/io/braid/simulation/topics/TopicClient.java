@@ -1,0 +1,167 @@
+package io.braid.simulation.topics;
+
+import io.braid.broker.operations.RequestSender;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.controller.Command;
+import io.braid.controller.CommandCodec;
+import io.braid.controller.Proposal;
+import io.braid.controller.RequestId;
+import io.braid.image.TopicImage;
+import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.network.ConnectOptions;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.quorum.message.SubmitCommandRequest;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.Reader;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.ledger.Write;
+import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/** Blocking operations on topics, for the threads of the operator's process. */
+public record TopicClient(Cluster cluster) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long RECHECK_MS = 3_000;
+
+    /** Creates a topic unless it exists, and retries through faults. */
+    public TopicImage create(String name, int partitions, Map<String, String> configs) throws Exception {
+        NewTopic topic = new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(configs);
+        cluster.world.await("the creation of " + name, () -> {
+            cluster.world.succeeds(
+                    "create " + name,
+                    cluster.admin().createTopics(List.of(topic)).all());
+            return cluster.image().topic(name).isPresent();
+        });
+        return cluster.image().topic(name).orElseThrow();
+    }
+
+    /** Tries to change a setting of a topic, or of a rule if the name ends with an asterisk. */
+    boolean set(String name, String key, Object value) throws InterruptedException {
+        return set(new ConfigResource(ConfigResource.Type.TOPIC, name), key, value);
+    }
+
+    boolean set(ConfigResource resource, String key, Object value) throws InterruptedException {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
+        return cluster.world.succeeds(
+                "set " + key + "=" + value + " on " + resource,
+                cluster.admin()
+                        .incrementalAlterConfigs(Map.of(resource, List.of(change)))
+                        .all());
+    }
+
+    boolean deleteRecords(TopicPartition partition, long below) throws InterruptedException {
+        return cluster.world.succeeds(
+                "delete " + partition + " below " + below,
+                cluster.admin()
+                        .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(below)))
+                        .all());
+    }
+
+    /** Returns the partitions that the newest metadata shows. */
+    public List<TopicPartition> partitions(String topic) {
+        return IntStream.range(0, cluster.image().topic(topic).orElseThrow().partitionCount())
+                .mapToObj(index -> new TopicPartition(topic, index))
+                .toList();
+    }
+
+    /** Reads topics from start to end with a new consumer, including aborted records. */
+    public List<ConsumerRecord<String, String>> read(List<String> topics) throws Exception {
+        List<TopicPartition> partitions =
+                topics.stream().flatMap(topic -> partitions(topic).stream()).toList();
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        SimProcess reader = cluster.world.spawn("topic-reader", () -> {
+            KafkaConsumer<String, String> consumer =
+                    consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", 100);
+            consumer.assign(partitions);
+            consumer.endOffsets(partitions).forEach((partition, end) -> {
+                while (consumer.position(partition) < end) {
+                    consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+                }
+            });
+        });
+        cluster.world.await("a reader to reach the end of " + topics, () -> !reader.isAlive());
+        return records;
+    }
+
+    /** Reads a topic of a {@link TopicWriter}, and checks its records. Retries if a deposed leader omits the last ones. */
+    List<Write> readChecked(TopicHistory topic) throws Exception {
+        List<Write> writes = new ArrayList<>();
+        awaitReads(() -> {
+            Reader reader = new Reader(cluster.ledger, "topic-reader", false);
+            writes.clear();
+            for (ConsumerRecord<String, String> record : read(List.of(topic.name))) {
+                Write write = reader.onRecord(
+                        record.topic(), record.partition(), record.offset(), TopicWriter.valueOf(record));
+                cluster.world.check(write.topic == topic, "a re-created topic starts empty", write::toString);
+                writes.add(write);
+            }
+            return reader.missing(List.of(topic));
+        });
+        return writes;
+    }
+
+    /** Creates a consumer in the caller's process, which may be any. */
+    public KafkaConsumer<String, String> consumer(Object... settings) {
+        return new KafkaConsumer<>(
+                cluster.clientSettings(settings), new StringDeserializer(), new StringDeserializer());
+    }
+
+    /** Like {@link World#awaitNone}, for a check that reads entire topics. */
+    public void awaitReads(Callable<List<String>> missing) throws Exception {
+        cluster.world.awaitNone(() -> {
+            List<String> left = missing.call();
+            if (!left.isEmpty()) {
+                cluster.world.log("waiting for " + left.get(0));
+                Thread.sleep(RECHECK_MS);
+            }
+            return left;
+        });
+    }
+
+    /** Returns a sender to a partition's leader, or to the first broker if it has none. */
+    public RequestSender leaderOf(TopicImage topic, int partition) {
+        return sender(cluster.machine(
+                Math.max(1, cluster.image().shardOf(topic, partition).leader())));
+    }
+
+    void submit(Command command, SeededRandom random) throws InterruptedException {
+        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
+        cluster.world.succeeds(
+                command.toString(), sender(random.pick(cluster.machines)).exchange(new SubmitCommandRequest(bytes), 0));
+    }
+
+    private static RequestSender sender(Machine broker) {
+        SimProcess process = SimProcess.current();
+        EventLoopGroup loops =
+                process.local("topic-requests", () -> process.runtime().eventLoops("topic-requests", 1));
+        ApiCatalog.Builder apis = ApiCatalog.builder().kafka(ApiKeys.PRODUCE).kafka(ApiKeys.LIST_OFFSETS);
+        OperatorApis.CATALOG.apis().stream()
+                .filter(api -> api.key() >= ApiCatalog.FIRST_VENDOR_KEY)
+                .forEach(apis::add);
+        return (request, version) -> ProtocolClient.connect(
+                        broker.host.ip(), 9092, apis.build(), loops, ConnectOptions.DEFAULT)
+                .thenCompose(client -> client.send(request.apiKey(), (short) version, request, TIMEOUT)
+                        .whenComplete((response, failure) -> client.close()));
+    }
+}

@@ -1,0 +1,127 @@
+package io.braid.simulation.topics;
+
+import io.braid.broker.shard.replica.ShardStore;
+import io.braid.image.TopicImage;
+import io.braid.log.table.PartitionTable;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.ledger.TopicHistory;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.Uuid;
+
+/** Creates topics, writes to them immediately, deletes them while a producer writes, and reuses their names. */
+public final class TopicWorkload implements Workload {
+    private final Cluster cluster;
+    private final World world;
+    private final TopicClient client;
+    private final Deque<String> unusedNames = new ArrayDeque<>(List.of("temporary.a", "temporary.b"));
+    private final Set<Uuid> deleted = new TreeSet<>();
+    /** The replicas that had rows of a deleted topic in their latest retention check. */
+    private final Set<String> holders = new TreeSet<>();
+
+    private boolean verifying;
+    private int created;
+
+    public TopicWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        client = new TopicClient(cluster);
+        // Every replica runs retention checks, on the thread that owns its tables.
+        Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
+            if (verifying) {
+                cluster.caller()
+                        .ifPresent(machine -> findDeleted(
+                                machine,
+                                Probes.read(call.self(), "log", ShardStore.class)
+                                        .partitions()));
+            }
+        });
+    }
+
+    private void findDeleted(Machine machine, PartitionTable rows) {
+        for (Uuid id : deleted) {
+            if (!rows.allOfTopicMatch(id.getMostSignificantBits(), id.getLeastSignificantBits(), row -> false)) {
+                holders.add(machine + " to drop the data of topic " + id);
+            }
+        }
+    }
+
+    @Override
+    public void start() throws Exception {
+        client.set("temporary.*", "auto.create.topics.enable", false);
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(new Action("create and delete a topic", 30, random -> {
+            String name = unusedNames.poll();
+            if (name != null) {
+                use(name, random);
+                unusedNames.push(name);
+            }
+        }));
+    }
+
+    private void use(String name, SeededRandom random) throws Exception {
+        // A creation that timed out may have taken effect after the last deletion.
+        delete(name);
+        int wanted = (int) (random.oneIn(4) ? random.between(200, 600) : random.between(1, 4));
+        TopicHistory topic =
+                cluster.ledger.add(name, client.create(name, wanted, Map.of()).partitionCount());
+        TopicWriter writer = new TopicWriter(cluster, "topic-writer-" + created++);
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i < topic.partitions + 10; i++) {
+                writer.send(topic, random.below(topic.partitions));
+            }
+            Thread.sleep(random.between(0, random.oneIn(3) ? 6_000 : 300));
+        }
+        writer.flush();
+        client.readChecked(topic);
+        // This record has a separate history, because a late creation could receive it.
+        writer.send(cluster.ledger.add(name, 1), 0);
+        delete(name);
+        writer.kill();
+        world.tally.count("topics created and deleted");
+    }
+
+    /** Waits for all brokers, because a broker with old metadata may still serve the old topic under the name. */
+    private void delete(String name) throws Exception {
+        world.await("the deletion of " + name, () -> {
+            Optional<Uuid> id = cluster.image().topic(name).map(TopicImage::id);
+            if (id.isPresent()) {
+                deleted.add(id.get());
+                world.succeeds(
+                        "delete " + name,
+                        cluster.admin()
+                                .deleteTopics(TopicCollection.ofTopicIds(List.of(id.get())))
+                                .all());
+            }
+            return cluster.image().topic(name).isEmpty()
+                    && cluster.machines.stream()
+                            .noneMatch(machine -> machine.isServing()
+                                    && machine.image().topic(name).isPresent());
+        });
+    }
+
+    @Override
+    public void verify() throws Exception {
+        verifying = true;
+        world.awaitNone(() -> {
+            holders.clear();
+            Thread.sleep(Long.parseLong(cluster.settings.get("log.retention.check.interval.ms")) * 5 / 4);
+            return List.copyOf(holders);
+        });
+    }
+}

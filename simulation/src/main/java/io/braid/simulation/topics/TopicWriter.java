@@ -1,0 +1,120 @@
+package io.braid.simulation.topics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.ledger.Write;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** An idempotent producer with a random codec, which sends bursts of records on request. */
+public final class TopicWriter {
+    /** The header that identifies the write of a tombstone. */
+    private static final String TOMBSTONE = "tombstone";
+
+    private final Cluster cluster;
+    private final String name;
+    private final SeededRandom random;
+    private final SimProcess process;
+    /** Has no lock that a killed node could keep. */
+    private final BlockingQueue<Write> queue = new LinkedTransferQueue<>();
+
+    private final Set<Write> tombstones = new HashSet<>();
+    private int pending;
+
+    public TopicWriter(Cluster cluster, String name) {
+        this.cluster = cluster;
+        this.name = name;
+        random = cluster.world.random(name);
+        process = cluster.world.spawn(name, this::produce);
+    }
+
+    /** Queues a record without blocking, so a probe may call it. */
+    void send(TopicHistory topic, int partition) {
+        Write write = cluster.ledger.newWrite(name, topic, partition, random);
+        if (!cluster.ledger.shared().contains(topic) && random.oneIn(5)) {
+            tombstones.add(write);
+        }
+        pending++;
+        queue.add(write);
+    }
+
+    /** Writes about two bursts per second until the run stops writing. */
+    public TopicWriter keepWriting(List<TopicHistory> topics) {
+        process.start("bursts", () -> {
+            while (cluster.world.isWriting()) {
+                TopicHistory topic = random.pick(topics);
+                int partition = random.below(topic.partitions);
+                for (long left = random.between(1, 12); left > 0; left--) {
+                    send(topic, partition);
+                }
+                Thread.sleep(random.between(1, 1_000));
+            }
+        });
+        return this;
+    }
+
+    /** Returns whether a record was sent without its value, which never happens in shared topics. */
+    boolean isTombstone(Write write) {
+        return tombstones.contains(write);
+    }
+
+    /** Returns the value by which the ledger knows a record. */
+    static String valueOf(ConsumerRecord<String, String> record) {
+        return record.value() != null
+                ? record.value()
+                : new String(record.headers().lastHeader(TOMBSTONE).value(), UTF_8);
+    }
+
+    private void produce() throws InterruptedException {
+        Map<String, Object> settings = cluster.clientSettings(
+                "compression.type",
+                random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
+                "batch.size",
+                random.pick(List.of(512, 16_384)),
+                "linger.ms",
+                1,
+                "request.timeout.ms",
+                5_000);
+        KafkaProducer<String, String> producer =
+                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        while (true) {
+            Write write = queue.take();
+            var record = new ProducerRecord<>(
+                    write.topic.name, write.partition, write.key, isTombstone(write) ? null : write.value);
+            if (isTombstone(write)) {
+                record.headers().add(TOMBSTONE, write.value.getBytes(UTF_8));
+            } else if (random.oneIn(4)) {
+                // An application that forwards records from a view also forwards their source headers.
+                record.headers().add(random.pick(List.of("trace", "braid.topic", "braid.offset")), "0".getBytes(UTF_8));
+            }
+            var unused = producer.send(record, (stored, failure) -> {
+                pending--;
+                if (failure == null) {
+                    cluster.ledger.onStored(write, stored.offset());
+                } else {
+                    cluster.world.log(write + " failed: " + failure);
+                }
+            });
+        }
+    }
+
+    public void flush() throws Exception {
+        cluster.world.await("the acknowledgments of " + name, () -> pending == 0);
+    }
+
+    void kill() {
+        process.kill();
+    }
+}

@@ -1,0 +1,174 @@
+package io.braid.simulation.views;
+
+import io.braid.image.TopicImage;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Bug;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.ledger.Write;
+import io.braid.simulation.topics.TopicClient;
+import io.braid.simulation.topics.TopicWriter;
+import io.braid.simulation.views.ViewOracle.Sighting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads a view of the shared topics with a group and with consumers that seek, and compares it with the topics. */
+public final class ViewWorkload implements Workload {
+    public static final List<Bug> BUGS = List.of(new Bug(
+            "view-keeps-forged-headers",
+            "a view keeps a producer's own source headers",
+            "views",
+            cluster -> Probes.skip("io.braid.broker.view.SourceHeaders.replaces", false)));
+
+    static final String VIEW = "view-of-app";
+    private static final String GROUP = "view-readers";
+
+    private final Cluster cluster;
+    private final World world;
+    private final TopicClient client;
+    private final ViewOracle oracle;
+    private final ViewLookups lookups;
+    private final BitSet received = new BitSet();
+    private TopicWriter writer;
+
+    public ViewWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        client = new TopicClient(cluster);
+        oracle = new ViewOracle(cluster);
+        lookups = new ViewLookups(client, oracle);
+    }
+
+    @Override
+    public void start() throws Exception {
+        client.create(VIEW, -1, Map.of(TopicImage.VIEW_OF, "app."));
+        // The group must read later partitions from their start too, although auto.offset.reset is latest.
+        var starts = client.partitions(VIEW).stream()
+                .collect(Collectors.toMap(partition -> partition, partition -> new OffsetAndMetadata(0)));
+        world.await(
+                "the offsets of " + GROUP,
+                () -> world.succeeds(
+                        "reset " + GROUP,
+                        cluster.admin().alterConsumerGroupOffsets(GROUP, starts).all()));
+        world.spawn(GROUP, this::follow);
+        writer = new TopicWriter(cluster, "view-writer").keepWriting(cluster.ledger.shared());
+    }
+
+    private void follow() throws InterruptedException {
+        var consumer =
+                client.consumer("group.id", GROUP, "isolation.level", "read_committed", "metadata.max.age.ms", 3_000);
+        consumer.subscribe(List.of(VIEW));
+        while (true) {
+            // A rebalance between two polls may rewind the consumer.
+            Map<Integer, Long> positions = new HashMap<>();
+            for (var record : consumer.poll(Duration.ofSeconds(1))) {
+                Write write = oracle.onRecord(record, positions).write();
+                checkCommitted(write);
+                received.set(write.id);
+            }
+            Thread.sleep(200);
+        }
+    }
+
+    private void checkCommitted(Write write) {
+        Write.Decision decision = write.decision.get();
+        world.check(
+                decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
+                "read_committed returns only committed records",
+                () -> "the view returned " + write + ", whose transaction is " + decision);
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(
+                new Action("look up offsets of a view", 30, lookups::lookUp),
+                new Action("seek in a view", 25, random -> world.spawn("view-seeker", () -> seek(random))));
+    }
+
+    private void seek(SeededRandom random) {
+        boolean committed = random.oneIn(2);
+        var consumer = client.consumer(
+                "isolation.level",
+                committed ? "read_committed" : "read_uncommitted",
+                "auto.offset.reset",
+                "none",
+                "max.partition.fetch.bytes",
+                random.pick(List.of(1, 4_000, 1 << 20)));
+        TopicPartition partition = random.pick(client.partitions(VIEW));
+        NavigableMap<Long, Sighting> seen = oracle.seen(partition.partition());
+        long offset = seen.isEmpty() ? 0 : random.between(0, seen.lastKey());
+        Map<Integer, Long> positions = new HashMap<>(Map.of(partition.partition(), offset));
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, offset);
+        for (int polls = 0; polls < 12; polls++) {
+            for (var record : consumer.poll(Duration.ofMillis(300))) {
+                Write write = oracle.onRecord(record, positions).write();
+                if (committed) {
+                    checkCommitted(write);
+                }
+                world.tally.count("records read from a view after a seek");
+            }
+        }
+    }
+
+    @Override
+    public void drain() throws Exception {
+        writer.flush();
+    }
+
+    @Override
+    public void verify() throws Exception {
+        world.awaitNone(() -> owed().filter(write -> !received.get(write.id))
+                .limit(2)
+                .map(write -> GROUP + " to receive " + write)
+                .toList());
+        client.awaitReads(this::differences);
+    }
+
+    private Stream<Write> owed() {
+        return cluster.ledger.writes().stream()
+                .filter(write -> cluster.ledger.shared().contains(write.topic) && write.isOwed());
+    }
+
+    /** Compares the view with its topics. Deletions reach the leftovers of moves a few seconds late. */
+    private List<String> differences() throws Exception {
+        Set<Write> stored = new HashSet<>();
+        client.read(cluster.ledger.shared().stream().map(topic -> topic.name).toList())
+                .forEach(record -> stored.add(cluster.ledger.find(record.value())));
+        Map<Integer, Long> positions = new HashMap<>();
+        List<Sighting> records = client.read(List.of(VIEW)).stream()
+                .map(record -> oracle.onRecord(record, positions))
+                .toList();
+        Set<Write> shown = records.stream().map(Sighting::write).collect(Collectors.toSet());
+        owed().forEach(write -> world.check(shown.contains(write), "a view skips no record", write::toString));
+        List<String> differences = new ArrayList<>();
+        records.stream()
+                .filter(record -> !stored.contains(record.write()))
+                .forEach(record -> differences.add("the view to drop the deleted " + record));
+        for (TopicPartition partition : client.partitions(VIEW)) {
+            if (differences.isEmpty()) {
+                differences.addAll(lookups.differences(
+                        partition,
+                        records.stream()
+                                .filter(record -> record.partition() == partition.partition())
+                                .toList(),
+                        world.random(partition.toString())));
+            }
+        }
+        return differences;
+    }
+}

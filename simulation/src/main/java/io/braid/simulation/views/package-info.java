@@ -1,0 +1,2 @@
+/** Readers of a view of the shared topics, and their checks. */
+package io.braid.simulation.views;
