@@ -1,5 +1,6 @@
 package io.braid.simulation.run;
 
+import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.replication.ReplicationBugs;
@@ -18,6 +19,7 @@ public final class Bugs {
         all.addAll(ViewWorkload.BUGS);
         all.addAll(ReplicationBugs.ALL);
         all.addAll(MirrorBugs.all());
+        all.addAll(ArchiveBugs.ALL);
         return all;
     }
 

@@ -1,5 +1,6 @@
 package io.braid.simulation.run;
 
+import io.braid.simulation.archive.ArchiveWorkload;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.faults.ClockJumps;
@@ -31,6 +32,7 @@ public enum Feature {
     DISKS(DiskFaults::new),
     CLOCK_JUMPS(ClockJumps::new),
     MIRRORING(MirrorWorkload::new),
+    ARCHIVE(ArchiveWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

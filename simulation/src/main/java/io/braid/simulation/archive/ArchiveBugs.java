@@ -1,0 +1,106 @@
+package io.braid.simulation.archive;
+
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
+import io.braid.log.archive.Sweeper;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.retention.BatchSelector;
+import io.braid.log.retention.RetentionSelector;
+import io.braid.log.store.MeteredStore;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Bug;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The planted bugs of archives and restore points. */
+public final class ArchiveBugs {
+    private static final String ARCHIVE = "io.braid.log.archive.";
+
+    public static final List<Bug> ALL = List.of(
+            bug(
+                    "sweep-without-all-replicas",
+                    "a leader deletes objects while a replica is out of sync",
+                    "io.braid.broker.shard.ShardArchiving$Role.allInSync",
+                    call -> true),
+            bug(
+                    "sweep-with-stale-isr",
+                    "a leader deletes objects without confirming that all replicas still have its catalog",
+                    ARCHIVE + "Sweeper.next",
+                    call -> call.proceed() == Sweeper.Step.WAIT ? Sweeper.Step.WAIT : Sweeper.Step.SWEEP),
+            bug(
+                    "failed-upload-published",
+                    "a catalog names a segment whose upload has failed",
+                    "io.braid.log.store.InterceptingStore.put",
+                    ArchiveBugs::ignoreFailedUpload),
+            bug(
+                    "partly-deleted-batch-dropped",
+                    "the archive drops a batch that contains the log start offset",
+                    "io.braid.log.retention.RetentionSelector.keeps",
+                    call -> (Boolean) call.proceed()
+                            && call.argument(BatchSelector.Candidate.class).at().baseOffset()
+                                    >= ((RetentionSelector) call.self()).state().logStartOffset()),
+            bug(
+                    "rewrite-keeps-inputs",
+                    "a catalog names a rewritten segment together with its inputs",
+                    "io.braid.log.catalog.Catalog.next",
+                    ArchiveBugs::keepInputs),
+            bug(
+                    "applied-catalog-truncated",
+                    "a follower truncates the entry of a catalog that it has applied",
+                    ARCHIVE + "LogArchive.appliedLsn",
+                    call -> 0L),
+            bug(
+                    "late-pin-accepted",
+                    "a restore point completes although its pin took longer than the grace period",
+                    PointOracle.BACKUP + "BackupParticipant$Cuts.ageMs",
+                    call -> 0L),
+            bug(
+                    "failed-pin-kept",
+                    "the pin of a failed restore point is never removed",
+                    PointOracle.BACKUP + "BackupExpiry.addOwners",
+                    ArchiveBugs::keepFailedPins));
+
+    private ArchiveBugs() {}
+
+    private static Bug bug(String name, String description, String target, Probes.Probe probe) {
+        return new Bug(name, description, "archive", cluster -> Probes.around(target, probe));
+    }
+
+    private static Object ignoreFailedUpload(Probes.Call call) throws Throwable {
+        try {
+            call.proceed();
+        } catch (StoreException e) {
+            if (!call.argument(String.class).endsWith(".segment") || !(call.self() instanceof MeteredStore)) {
+                throw e;
+            }
+        }
+        return null;
+    }
+
+    private static Object keepInputs(Probes.Call call) throws Throwable {
+        Set<ObjectName> known = ((Catalog) call.self()).names();
+        if (((Collection<?>) call.arguments()[3])
+                .stream().anyMatch(added -> !known.contains(((CatalogEntry) added).name()))) {
+            call.arguments()[2] = List.of();
+        }
+        return call.proceed();
+    }
+
+    private static Object keepFailedPins(Probes.Call call) throws Throwable {
+        call.proceed();
+        PointIndex index = PointIndex.list(
+                Probes.read(call.self(), "store", ObjectStore.class),
+                Probes.read(call.self(), "clusterId", String.class));
+        Map<?, ?> owners = call.argument(Map.class);
+        owners.entrySet()
+                .removeIf(owner -> owner.getKey().toString().contains("/pins/")
+                        && !index.has(((PointId) owner.getValue()).expiringKey()));
+        return null;
+    }
+}

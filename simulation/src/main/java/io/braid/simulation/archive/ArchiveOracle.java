@@ -1,0 +1,276 @@
+package io.braid.simulation.archive;
+
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.image.ShardImage;
+import io.braid.log.archive.ArchivableLog;
+import io.braid.log.archive.LogArchive;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.files.LogContext;
+import io.braid.log.index.SegmentInfo;
+import io.braid.log.merge.CompactionView;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.RemoteObject;
+import io.braid.log.remote.ShardKeys;
+import io.braid.log.remote.ShardObjects;
+import io.braid.log.retention.BatchSelector;
+import io.braid.log.retention.RetentionSelector;
+import io.braid.log.table.ArchiveMarks;
+import io.braid.log.table.PartitionState;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Checks the catalogs, and every deletion of an object or of a local copy. */
+final class ArchiveOracle implements FaultyStore.Observer {
+    private static final String REPLICAS = "the objects of every possible leader exist";
+    private static final String CONFIRMED = "all replicas confirm a sweep";
+    private static final String COMPLETE = "a catalog holds each live batch once";
+    private static final String APPLIED = "an applied catalog stays in the log";
+    private static final String LAST_COPY = "the last copy of a record is never deleted";
+
+    private final Cluster cluster;
+    private final World world;
+    private final Bucket bucket;
+    private final Map<LogArchive, ArchiveReplica> replicas = new LinkedHashMap<>();
+
+    /** The replicas that have been in sync. One that still replays the log may name deleted objects. */
+    private final Set<ArchiveReplica> possibleLeaders = new HashSet<>();
+
+    private final Set<String> uploaded = new HashSet<>();
+    private final Map<String, List<String>> keysByCatalog = new HashMap<>();
+
+    /** For each sweeper, the LSN of the last catalog entry when it first left an unneeded object in the store. */
+    private final Map<Object, Map<String, Long>> condemnedLsns = new HashMap<>();
+
+    ArchiveOracle(Cluster cluster, Bucket bucket) {
+        this.cluster = cluster;
+        this.bucket = bucket;
+        world = cluster.world;
+        observe("archive.LogArchive.poll", this::onPolled);
+        observe("archive.Sweeps.start", this::onSweepStarted);
+        observe("archive.ReplicaArchive.save", this::onSaved);
+        observe("archive.Repairs.onRepaired", call -> world.tally.count("objects repaired"));
+        observe("archive.Rewrites.rewrite", call -> world.tally.count("objects rewritten"));
+        probe(cluster, "io.braid.log.archive.Sweeper.sweep", this::sweep);
+        probe(cluster, "io.braid.log.merge.ArchiveMerge.keeps", this::keeps);
+        probe(cluster, "io.braid.log.remote.RemoteObject.keep", this::keepBlocks);
+    }
+
+    /** Wraps a method for the nodes of one cluster. */
+    static void probe(Cluster cluster, String target, Probes.Probe probe) {
+        Probes.around(target, call -> cluster.caller().isPresent() ? probe.run(call) : call.proceed());
+    }
+
+    private void observe(String target, Consumer<Probes.Call> observer) {
+        Probes.after("io.braid.log." + target, call -> cluster.caller().ifPresent(machine -> observer.accept(call)));
+    }
+
+    /** Returns the assigned replicas of the shard that owns a key. */
+    List<ArchiveReplica> replicasOf(String key) {
+        return replicas.values().stream()
+                .filter(replica -> key.startsWith(replica.keys().prefix()) && isIn(replica, ShardImage::replicas))
+                .toList();
+    }
+
+    private boolean isIn(ArchiveReplica replica, Function<ShardImage, List<Integer>> brokers) {
+        return Optional.ofNullable(cluster.image())
+                .flatMap(image -> image.shard(replica.keys().shard()))
+                .filter(shard -> brokers.apply(shard).contains(replica.machine().id))
+                .isPresent();
+    }
+
+    /** Returns the keys of a catalog and its segments. */
+    List<String> keysOf(ShardKeys keys, ObjectName catalog) {
+        return keysByCatalog.getOrDefault(keys.catalog(catalog), List.of());
+    }
+
+    private void onPolled(Probes.Call call) {
+        LogArchive archive = (LogArchive) call.self();
+        if (!replicas.containsKey(archive) && archive.isEnabled()) {
+            ArchiveReplica replica = new ArchiveReplica(
+                    cluster.caller().orElseThrow(),
+                    Probes.read(archive, "replica.context", LogContext.class)
+                            .objects()
+                            .keys(),
+                    archive);
+            replicas.values()
+                    .removeIf(old ->
+                            old.machine() == replica.machine() && old.keys().equals(replica.keys()));
+            replicas.put(archive, replica);
+        }
+    }
+
+    private void onSweepStarted(Probes.Call call) {
+        world.check(
+                Probes.read(call.self(), "leader.this$0.replica", ShardReplica.class)
+                        .allInSync(),
+                CONFIRMED,
+                () -> cluster.caller().orElseThrow() + " sweeps while a replica is out of sync");
+        possibleLeaders.removeIf(replica -> !isIn(replica, ShardImage::replicas));
+        for (ArchiveReplica replica : replicas.values()) {
+            if (replica.mark().isPresent() && replica.archive().isCurrent() && isIn(replica, ShardImage::isr)) {
+                possibleLeaders.add(replica);
+            }
+            // Only an unclean election after a power loss reaches this limit, which is too rare to wait for.
+            long lsn = replica.applied().state().catalogLsn();
+            world.check(
+                    replica.archive().appliedLsn() > lsn,
+                    APPLIED,
+                    () -> replica + " permits truncating the entry at LSN " + lsn);
+        }
+    }
+
+    /** Requires a committed catalog entry between the sweep that condemns an object and the one that deletes it. */
+    private Object sweep(Probes.Call call) throws Throwable {
+        ShardKeys keys = Probes.read(call.self(), "keys", ShardKeys.class);
+        ArchivableLog log = Probes.read(call.arguments()[2], "replica.log", ArchivableLog.class);
+        long lsn = log.marks().catalog().map(ArchiveMarks.CatalogMark::lsn).orElse(Long.MAX_VALUE);
+        Map<String, Long> condemned = condemnedLsns.computeIfAbsent(call.self(), sweeper -> new HashMap<>());
+        Set<?> doomed = Probes.read(call.self(), "condemned", Set.class);
+        world.check(
+                doomed.stream().allMatch(key -> condemned.get(key) != lsn),
+                CONFIRMED,
+                () -> "shard " + keys.shard() + " may delete " + doomed + " without a new catalog entry after LSN "
+                        + lsn);
+        call.proceed();
+        for (Object key : Probes.read(call.self(), "condemned", Set.class)) {
+            condemned.putIfAbsent((String) key, lsn);
+        }
+        return null;
+    }
+
+    private Object keeps(Probes.Call call) throws Throwable {
+        boolean kept = (Boolean) call.proceed();
+        BatchSelector.Candidate batch = call.argument(BatchSelector.Candidate.class);
+        PartitionState state = kept
+                ? null
+                : Probes.read(call.self(), "live", RetentionSelector.class).state();
+        if (state != null && batch.at().lastOffset() >= state.logStartOffset()) {
+            long compactedEnd = Probes.read(call.self(), "view", CompactionView.class)
+                    .segments()
+                    .compacted()
+                    .cursor()
+                    .endOffset(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
+            world.check(
+                    batch.at().lastOffset() < compactedEnd
+                            || batch.lsn()
+                                    < Probes.read(call.self(), "info", SegmentInfo.class)
+                                            .firstLsn(),
+                    COMPLETE,
+                    () -> "an upload omits " + batch.at() + ", but the log starts at " + state.logStartOffset());
+        }
+        return kept;
+    }
+
+    private void onSaved(Probes.Call call) {
+        OpenArchive before = Probes.read(call.self(), "open", OpenArchive.class);
+        OpenArchive next = call.argument(OpenArchive.class);
+        ShardKeys keys =
+                Probes.read(call.self(), "context", LogContext.class).objects().keys();
+        for (CatalogEntry entry : next.catalog().entries()) {
+            if (before.has(entry) && !before.state().reads(entry) && !ArchiveReplica.hasCopy(next, entry)) {
+                onCopyDeleted(keys.segment(entry.name()));
+            }
+        }
+    }
+
+    private Object keepBlocks(Probes.Call call) throws Throwable {
+        RemoteObject object = (RemoteObject) call.self();
+        BitSet dropped = object.keptBlocks();
+        dropped.andNot(call.argument(BitSet.class));
+        if (!dropped.isEmpty()) {
+            onCopyDeleted(Probes.read(object, "shard", ShardObjects.class)
+                    .keys()
+                    .segment(object.stored().name()));
+        }
+        return call.proceed();
+    }
+
+    private void onCopyDeleted(String key) {
+        world.tally.count("local copies deleted");
+        world.check(
+                !bucket.hasLost(key),
+                LAST_COPY,
+                () -> cluster.caller().orElseThrow() + " deletes its copy of the lost object " + key);
+    }
+
+    @Override
+    public void onPut(String key, byte[] bytes) {
+        uploaded.add(key);
+        if (!key.endsWith(".catalog")) {
+            return;
+        }
+        Catalog catalog = Catalog.parse(bytes).orElseThrow();
+        List<String> keys = new ArrayList<>(List.of(key));
+        catalog.entries()
+                .forEach(entry -> keys.add(key.substring(0, key.lastIndexOf('/') + 1) + entry.name() + ".segment"));
+        keysByCatalog.put(key, keys);
+        keys.forEach(named -> world.check(
+                uploaded.contains(named), REPLICAS, () -> key + " names " + named + ", which was never stored"));
+        long endLsn = 0;
+        for (CatalogEntry entry : catalog.inLogOrder()) {
+            world.check(
+                    entry.info().firstLsn() >= endLsn,
+                    COMPLETE,
+                    () -> entry.name() + " overlaps its predecessor in " + key);
+            endLsn = entry.info().endLsn();
+        }
+    }
+
+    @Override
+    public void onDeleted(String key) {
+        if (key.endsWith(".segment")) {
+            world.tally.count("objects swept");
+        }
+        for (ArchiveReplica replica : replicasOf(key)) {
+            world.check(
+                    !possibleLeaders.contains(replica) || !needs(replica, key),
+                    REPLICAS,
+                    () -> replica + " needs the deleted object " + key);
+        }
+    }
+
+    private boolean needs(ArchiveReplica replica, String key) {
+        return replica.mark()
+                .filter(mark -> keysOf(replica.keys(), mark.name()).contains(key))
+                .isPresent();
+    }
+
+    /** Returns the objects of existing shards that no replica and no pin needs. */
+    List<String> orphans() {
+        Set<String> needed = new HashSet<>();
+        for (String pin : bucket.keysWith("/pins/")) {
+            needed.addAll(keysByCatalog.getOrDefault(pin.replaceFirst("pins/.*/", "") + ".catalog", List.of()));
+        }
+        return bucket.keysWith("/shards/").stream()
+                .filter(key -> !needed.contains(key))
+                .filter(key -> {
+                    List<ArchiveReplica> owners = replicasOf(key);
+                    // Objects from before the archive's first epoch are left for an operator.
+                    return !owners.isEmpty()
+                            && owners.stream()
+                                    .allMatch(replica -> !needs(replica, key)
+                                            && replica.keys()
+                                                    .objectOf(key)
+                                                    .filter(name -> name.epoch()
+                                                            >= replica.applied()
+                                                                    .catalog()
+                                                                    .firstEpoch())
+                                                    .isPresent());
+                })
+                .toList();
+    }
+}

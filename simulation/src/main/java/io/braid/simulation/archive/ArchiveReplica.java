@@ -1,0 +1,48 @@
+package io.braid.simulation.archive;
+
+import io.braid.log.archive.ArchivableLog;
+import io.braid.log.archive.LogArchive;
+import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
+import io.braid.log.remote.ShardKeys;
+import io.braid.log.table.ArchiveMarks;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Machine;
+import java.util.Optional;
+
+/** The archive of one replica. After its process has died, it still shows the last state. */
+record ArchiveReplica(Machine machine, ShardKeys keys, LogArchive archive) {
+    OpenArchive applied() {
+        return Probes.read(archive, "replica.open", OpenArchive.class);
+    }
+
+    /** Returns the last catalog entry in the log. */
+    Optional<ArchiveMarks.CatalogMark> mark() {
+        return Probes.read(archive, "log", ArchivableLog.class).marks().catalog();
+    }
+
+    boolean isWorking() {
+        return Probes.read(archive, "working", Boolean.class);
+    }
+
+    /** Returns whether the replica uses an object, and has all its records on the disk. */
+    boolean canRepair(String key) {
+        OpenArchive open = applied();
+        return machine.isServing()
+                && archive.isCurrent()
+                && (key.equals(keys.catalog(open.catalog().name()))
+                        || open.catalog().entries().stream()
+                                .anyMatch(entry -> key.equals(keys.segment(entry.name())) && hasCopy(open, entry)));
+    }
+
+    static boolean hasCopy(OpenArchive open, CatalogEntry entry) {
+        return !open.state().reads(entry)
+                || open.object(entry).keptBlocks().cardinality()
+                        == entry.object().blocks();
+    }
+
+    @Override
+    public String toString() {
+        return "shard " + keys.shard() + " on " + machine;
+    }
+}

@@ -1,0 +1,178 @@
+package io.braid.simulation.archive;
+
+import io.braid.broker.operator.BackupRequest;
+import io.braid.broker.operator.BackupResponse;
+import io.braid.broker.operator.EndRestoreRequest;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.OperatorResponse;
+import io.braid.broker.operator.RestoresResponse;
+import io.braid.broker.operator.StartRestoreRequest;
+import io.braid.image.Restore;
+import io.braid.image.RestoreSpec;
+import io.braid.image.TopicScope;
+import io.braid.protocol.network.ProtocolClient;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.archive.PointOracle.Point;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.ledger.Write;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Creates, holds and verifies restore points, and restores topics from them into the running cluster. */
+final class BackupOperator {
+    private final Cluster cluster;
+    private final World world;
+    private final Bucket bucket;
+    private final PointOracle points;
+    private final Supplier<List<TopicHistory>> topics;
+    private final Set<String> canceled = new HashSet<>();
+    private int names;
+
+    BackupOperator(Cluster cluster, Bucket bucket, PointOracle points, Supplier<List<TopicHistory>> topics) {
+        this.cluster = cluster;
+        this.bucket = bucket;
+        this.points = points;
+        this.topics = topics;
+        world = cluster.world;
+    }
+
+    /** Sends a request to a random broker, and returns the response if it succeeded. */
+    <T extends OperatorResponse> Optional<T> send(ApiMessage request, Class<T> type, SeededRandom random)
+            throws InterruptedException {
+        EventLoopGroup loop = SimProcess.current()
+                .local("backup loop", () -> new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()));
+        String name = OperatorApis.CATALOG.api(request.apiKey()).orElseThrow().name();
+        try (ProtocolClient client = ProtocolClient.connect(
+                        random.pick(cluster.machines).host.ip(), 9092, OperatorApis.CATALOG, loop)
+                .get()) {
+            T response = type.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(8))
+                    .get());
+            world.log(name + ": " + response.error() + " " + response.message());
+            return response.error() == Errors.NONE ? Optional.of(response) : Optional.empty();
+        } catch (ExecutionException e) {
+            world.log(name + ": " + e.getCause());
+            return Optional.empty();
+        }
+    }
+
+    Optional<Point> create(SeededRandom random) throws InterruptedException {
+        return request(new BackupRequest(OperatorApis.CREATE_BACKUP, ""), random);
+    }
+
+    private Optional<Point> request(BackupRequest request, SeededRandom random) throws InterruptedException {
+        return send(request, BackupResponse.class, random)
+                .map(BackupResponse::points)
+                .filter(found -> !found.isEmpty())
+                .map(found -> points.named(random.pick(found).id()));
+    }
+
+    /** Returns the name of a listed point, or "" for the newest. */
+    private String choose(SeededRandom random) throws InterruptedException {
+        Optional<Point> listed = request(new BackupRequest(OperatorApis.LIST_BACKUPS, ""), random);
+        return (listed.isPresent() ? listed : create(random))
+                .filter(point -> !random.oneIn(3))
+                .map(point -> point.id.name())
+                .orElse("");
+    }
+
+    void verify(SeededRandom random) throws InterruptedException {
+        Map<String, byte[]> damaged = Map.copyOf(bucket.damaged);
+        request(new BackupRequest(OperatorApis.VERIFY_BACKUP, choose(random)), random)
+                .ifPresent(point -> points.onReportedIntact(point, damaged));
+    }
+
+    void hold(SeededRandom random) throws InterruptedException {
+        String hold = "hold-" + names++;
+        long untilMs =
+                SimProcess.current().clock().wallMs() + Duration.ofDays(365).toMillis();
+        Optional<Point> point = request(new BackupRequest(choose(random), hold, untilMs), random);
+        if (point.isPresent()) {
+            world.tally.count("restore points held");
+            points.held.add(point.get().id.name());
+            if (random.oneIn(2)) {
+                Thread.sleep(random.between(1, 5_000));
+                points.held.remove(point.get().id.name());
+                request(new BackupRequest("", hold, BackupRequest.RELEASE), random);
+            }
+        }
+    }
+
+    void restore(SeededRandom random) throws InterruptedException {
+        TopicScope scope =
+                random.oneIn(4) ? TopicScope.prefix("app.") : TopicScope.topic(random.pick(topics.get()).name);
+        RestoreSpec spec = new RestoreSpec(
+                scope,
+                "restored-" + names++ + "." + scope.name(),
+                List.of(),
+                random.oneIn(2),
+                RestoreSpec.OnConflict.FAIL);
+        Optional<RestoresResponse> started =
+                send(new StartRestoreRequest(spec, choose(random), false), RestoresResponse.class, random);
+        if (started.isPresent() && random.oneIn(5)) {
+            Thread.sleep(random.between(0, 500));
+            String name = started.get().restores().get(0).name();
+            canceled.add(name);
+            send(new EndRestoreRequest(name, true), RestoresResponse.class, random);
+        }
+    }
+
+    /** Checks all restores, including those whose requests seemed to fail. */
+    void verifyRestores(SeededRandom random) throws Exception {
+        world.awaitNone(() -> {
+            for (Restore restore : cluster.image().restores().running()) {
+                if (!restore.error().isEmpty() && !canceled.contains(restore.name())) {
+                    // Repeating the request ends the backoff.
+                    send(
+                            new StartRestoreRequest(restore.spec(), restore.point(), false),
+                            RestoresResponse.class,
+                            random);
+                    Thread.sleep(1_000);
+                }
+            }
+            return cluster.image().restores().running().stream()
+                    .map(Restore::toString)
+                    .toList();
+        });
+        for (Restore restore : cluster.image().restores().all()) {
+            String prefix =
+                    restore.spec().target().substring(0, restore.spec().target().indexOf('.') + 1);
+            if (restore.phase() == Restore.Phase.DONE) {
+                world.tally.count("online restores");
+                new CopyReader(cluster, cluster.ledger, prefix)
+                        .require(owed(points.named(restore.point())).stream()
+                                .filter(write -> restore.spec().scope().contains(write.topic.name))
+                                .toList());
+            } else {
+                world.check(
+                        canceled.contains(restore.name())
+                                && cluster.image().topicsAfter(TopicScope.prefix(prefix), "").stream()
+                                        .findAny()
+                                        .isEmpty(),
+                        "a canceled restore leaves no topic",
+                        restore::toString);
+            }
+        }
+    }
+
+    /** Returns a point's records in the topics that are never deleted. */
+    List<Write> owed(Point point) {
+        List<TopicHistory> permanent = topics.get();
+        return point.owed.stream()
+                .filter(write -> permanent.contains(write.topic))
+                .toList();
+    }
+}

@@ -1,0 +1,87 @@
+package io.braid.simulation.archive;
+
+import io.braid.broker.archive.point.RestorePoints;
+import io.braid.broker.archive.restore.NodeRestore;
+import io.braid.log.store.MemoryStore;
+import io.braid.log.store.StoreException;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.archive.PointOracle.Point;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.disk.SimDriver;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Builds a new cluster from a copy of the store. If that copy is damaged, the restore must name every record that it omits. */
+final class OfflineRestore {
+    private static final Pattern MISSING =
+            Pattern.compile("missing topic=(\\S+) partition=(\\d+) offsets=(\\d+)-(\\w+)");
+
+    private final Cluster source;
+    private final Point point;
+    private final List<Write> owed;
+    private final Bucket copy;
+
+    OfflineRestore(Cluster source, Bucket bucket, Point point, List<Write> owed) throws StoreException {
+        this.source = source;
+        this.point = point;
+        this.owed = new ArrayList<>(owed);
+        copy = new Bucket(new MemoryStore(SimProcess.current().clock()::wallMs));
+        for (String key : bucket.keysWith("")) {
+            copy.put(key, bucket.objects.get(key));
+        }
+    }
+
+    void run(SeededRandom random) throws Exception {
+        World world = source.world;
+        boolean partial = random.oneIn(2);
+        for (String key : point.keys) {
+            // Without a snapshot, the outcomes of transactions are lost too.
+            boolean optional = key.contains("/shards/") || (key.contains("/shard-") && !world.has("transactions"));
+            if (partial && optional && random.oneIn(4)) {
+                copy.damage(key, random);
+            }
+        }
+        Cluster target = new Cluster(world, "restored", random.oneIn(3) ? 3 : 1);
+        target.set("remote.storage.url=s3://copy remote.storage.cache.bytes=1048576");
+        target.stores = machine -> copy.store;
+        SortedMap<Integer, String> brokers = new TreeMap<>();
+        target.machines.forEach(machine -> brokers.put(machine.id, ""));
+        List<SimProcess> commands = target.machines.stream()
+                .map(machine -> world.spawn("restore-" + machine.id, () -> new NodeRestore(
+                                machine.config().on(machine.disk.mount().getFileSystem()),
+                                SimProcess.current().runtime(),
+                                new SimDriver(),
+                                new RestorePoints(SimProcess.current().runtime(), copy.store, point.id.clusterId()),
+                                copy.store,
+                                new NodeRestore.Options(true, partial, this::onMissing),
+                                (done, total) -> {})
+                        .run(point.id.name(), target.name, brokers)))
+                .toList();
+        world.await("the offline restore", () -> commands.stream().noneMatch(SimProcess::isAlive));
+        target.start();
+        new CopyReader(target, source.ledger, "").require(owed);
+        world.tally.count(partial ? "partial offline restores" : "offline restores");
+        target.admin().close();
+        target.machines.forEach(Machine::kill);
+    }
+
+    private void onMissing(String line) {
+        source.world.log(line);
+        Matcher range = MISSING.matcher(line);
+        source.world.check(
+                range.matches() && !copy.damaged.isEmpty(), "an intact restore point omits nothing", () -> line);
+        long last = range.group(4).equals("end") ? Long.MAX_VALUE : Long.parseLong(range.group(4));
+        owed.removeIf(write -> write.topic.name.equals(range.group(1))
+                && write.partition == Integer.parseInt(range.group(2))
+                && write.offset() >= Long.parseLong(range.group(3))
+                && write.offset() <= last);
+    }
+}

@@ -1,0 +1,79 @@
+package io.braid.simulation.archive;
+
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerRecord;
+import io.braid.client.producer.Serializer;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.ledger.Write;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+
+/** A topic with large batches that an operator deletes in part, so that objects span several blocks and need rewrites. */
+final class TrimmedTopic {
+    final TopicHistory history;
+    private final Cluster cluster;
+    private final World world;
+
+    TrimmedTopic(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        history = cluster.ledger.add("archive.trimmed", 3);
+    }
+
+    /** Creates the topic, and returns its producer. */
+    SimProcess start() throws Exception {
+        cluster.admin()
+                .createTopics(List.of(new NewTopic(history.name, Optional.of(history.partitions), Optional.empty())))
+                .all()
+                .get();
+        return world.spawn("archive-producer", () -> {
+            SeededRandom random = world.random(history.name);
+            try (Producer<String, String> producer = Producer.builder(
+                            cluster.bootstrap(), Serializer.string(), Serializer.string())
+                    .build()) {
+                while (world.isWriting()) {
+                    int partition = random.below(history.partitions);
+                    for (long left = random.between(5, random.oneIn(8) ? 600 : 40); left > 0; left--) {
+                        send(producer, cluster.ledger.newWrite("archive-producer", history, partition, random));
+                    }
+                    Thread.sleep(random.between(200, 2_000));
+                }
+            }
+        });
+    }
+
+    private void send(Producer<String, String> producer, Write write) {
+        producer.send(
+                new ProducerRecord<>(
+                        history.name,
+                        OptionalInt.of(write.partition),
+                        OptionalLong.empty(),
+                        write.key,
+                        write.value,
+                        List.of()),
+                (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1));
+    }
+
+    void trim(SeededRandom random) throws InterruptedException {
+        int partition = random.below(history.partitions);
+        long end = history.stored(partition).size();
+        long offset = random.between(end / 2, end);
+        history.allowDeletion(write -> write.partition == partition && write.offset() < offset);
+        world.succeeds(
+                "trimming partition " + partition + " to " + offset,
+                cluster.admin()
+                        .deleteRecords(Map.of(
+                                new TopicPartition(history.name, partition), RecordsToDelete.beforeOffset(offset)))
+                        .all());
+    }
+}
