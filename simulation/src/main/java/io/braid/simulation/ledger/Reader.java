@@ -45,6 +45,9 @@ public final class Reader {
                 !readCommitted || decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
                 "read_committed returns only committed records",
                 () -> name + " received " + write + ", whose transaction is " + decision);
+        if (readCommitted) {
+            write.onReadCommitted.run();
+        }
         received.set(write.id);
         return write;
     }

@@ -6,6 +6,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** The known records of one topic. A re-created topic has a new history. */
 public final class TopicHistory {
@@ -33,5 +36,9 @@ public final class TopicHistory {
 
     public boolean mayDelete(Write write) {
         return deletable.stream().anyMatch(matches -> matches.test(write));
+    }
+
+    public Stream<TopicPartition> topicPartitions() {
+        return IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(name, index));
     }
 }

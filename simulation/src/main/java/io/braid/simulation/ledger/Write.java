@@ -22,6 +22,9 @@ public final class Write {
     public final String value;
     public final long sentMs;
     public Supplier<Decision> decision = () -> Decision.COMMITTED;
+    /** Runs when a {@code read_committed} consumer receives the record. */
+    public Runnable onReadCommitted = () -> {};
+
     long offset = -1;
     boolean rejected;
 

@@ -2,6 +2,7 @@ package io.braid.simulation.run;
 
 import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
+import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.replication.ReplicationBugs;
 import io.braid.simulation.topics.MoveWorkload;
@@ -20,6 +21,7 @@ public final class Bugs {
         all.addAll(ReplicationBugs.ALL);
         all.addAll(MirrorBugs.all());
         all.addAll(ArchiveBugs.ALL);
+        all.addAll(TransactionBugs.ALL);
         return all;
     }
 

@@ -3,6 +3,7 @@ package io.braid.simulation.run;
 import io.braid.simulation.archive.ArchiveWorkload;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.mirror.MirrorWorkload;
@@ -33,6 +34,7 @@ public enum Feature {
     CLOCK_JUMPS(ClockJumps::new),
     MIRRORING(MirrorWorkload::new),
     ARCHIVE(ArchiveWorkload::new),
+    TRANSACTIONS(TransactionWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

@@ -1,0 +1,110 @@
+package io.braid.simulation.coordinators;
+
+import io.braid.broker.shard.AppendTask;
+import io.braid.broker.shard.TransactionParticipant;
+import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.broker.shard.replica.ShardStore;
+import io.braid.broker.transaction.TransactionEnd;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Checks the promises between coordinators and shards when they are made, because few broken ones cost a record. */
+final class TransactionOracle {
+    static final String COORDINATOR = "io.braid.broker.transaction.coordinator.";
+    static final String SHARD = "io.braid.broker.shard.";
+
+    private final Cluster cluster;
+    private final World world;
+    private final Set<Admission> admissions = new HashSet<>();
+    private final Map<Long, TransactionEnd> announced = new HashMap<>();
+
+    private record Admission(long producerId, short epoch, int shard) {}
+
+    TransactionOracle(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+    }
+
+    void install() {
+        observe(COORDINATOR + "TransactionStates.apply", call -> stateOf(call).ifPresent(this::onState));
+        observe(COORDINATOR + "TransactionCore.onLoaded", call -> onLoaded(call.self()));
+        observe(SHARD + "TransactionParticipant.stage", this::onBatches);
+        observe(SHARD + "TransactionParticipant.end", call -> {
+            TransactionEnd end = call.argument(TransactionEnd.class);
+            if (end.stamp() != TransactionEnd.ANY_STAMP) {
+                announced.put(end.producerId(), end);
+            }
+        });
+        Probes.around(SHARD + "TransactionParticipant.append", this::appendMarkers);
+    }
+
+    private void observe(String target, Consumer<Probes.Call> observer) {
+        Probes.after(target, call -> cluster.caller().ifPresent(machine -> observer.accept(call)));
+    }
+
+    static Optional<?> stateOf(Probes.Call apply) {
+        return Probes.read(apply.arguments()[0], "state", Optional.class);
+    }
+
+    private void onState(Object state) {
+        for (int shard : Probes.read(state, "participants.shards", int[].class)) {
+            admissions.add(new Admission(
+                    Probes.read(state, "producerId", Long.class),
+                    Probes.read(state, "producerEpoch", Short.class),
+                    shard));
+        }
+    }
+
+    private void onBatches(Probes.Call call) {
+        TransactionalWriter writer = call.argument(AppendTask.class).writer().orElseThrow();
+        int shard = Probes.read(call.self(), "host", TransactionParticipant.Host.class)
+                .shardId();
+        Admission needed = new Admission(writer.producerId(), writer.producerEpoch(), shard);
+        world.check(
+                admissions.contains(needed),
+                "a transaction accepts no records after its end",
+                () -> "no coordinator granted " + needed);
+    }
+
+    private void onLoaded(Object core) {
+        // Stamps reveal a deposed coordinator, whose log may be stale. They may have gaps, so drawing one changes
+        // nothing.
+        long stamp = Probes.read(core, "stamps", LongSupplier.class).getAsLong();
+        for (Object state : Probes.read(core, "states.byId", Map.class).values()) {
+            TransactionEnd end = announced.get(Probes.read(state, "producerId", Long.class));
+            world.tally.count("transactional ids loaded");
+            world.check(
+                    end == null
+                            || end.stamp() > stamp
+                            || Probes.read(state, "producerEpoch", Short.class) >= end.producerEpoch(),
+                    "decisions survive failovers",
+                    () -> "a coordinator loaded " + state + " after a shard received " + end);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private Object appendMarkers(Probes.Call call) throws Throwable {
+        ShardReplica replica = Probes.read(call.self(), "replica", ShardReplica.class);
+        ShardStore log = Probes.read(call.self(), "log", ShardStore.class);
+        Consumer<Errors> response = call.argument(Consumer.class);
+        long[] endLsn = {Long.MAX_VALUE};
+        Consumer<Errors> check = error -> world.check(
+                error != Errors.NONE || replica.commitLsn() >= Math.min(endLsn[0], log.nextLsn()),
+                "acknowledged markers are committed",
+                () -> call.argument(TransactionEnd.class) + " is above the commit LSN " + replica.commitLsn());
+        call.arguments()[call.arguments().length - 1] = check.andThen(response);
+        call.proceed();
+        endLsn[0] = log.nextLsn();
+        return null;
+    }
+}

@@ -1,0 +1,164 @@
+package io.braid.simulation.coordinators;
+
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.TopicHistory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+
+/** Producers of both transaction protocols, which commit, abort, time out, die and fence each other. */
+public final class TransactionWorkload implements Workload {
+    private static final List<String> IDS = List.of("transactor-a", "transactor-b");
+
+    private final Cluster cluster;
+    private final World world;
+    private final Map<String, SimProcess> newest = new TreeMap<>();
+    private final List<SimProcess> producers = new ArrayList<>();
+
+    public TransactionWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        cluster.set(
+                "transactional.id.expiration.ms=20000 transaction.remove.expired.transaction.cleanup.interval.ms=5000");
+        new TransactionOracle(cluster).install();
+    }
+
+    @Override
+    public void start() throws Exception {
+        if (world.random("transaction protocol").oneIn(3)) {
+            setProtocol(1);
+        }
+        IDS.forEach(this::startProducer);
+    }
+
+    private void startProducer(String id) {
+        if (world.isWriting()) {
+            String name = id + "-" + producers.size();
+            newest.put(id, world.spawn(name, () -> produce(id, world.random(name))));
+            producers.add(newest.get(id));
+        }
+    }
+
+    private void produce(String id, SeededRandom random) throws Exception {
+        try {
+            Transactor transactor = new Transactor(cluster, id, random);
+            while (world.isWriting()) {
+                transactor.transact(() -> fill(transactor, id, random));
+                Thread.sleep(random.oneIn(3) ? 0 : random.below(2_500));
+            }
+        } catch (KafkaException | IllegalStateException e) {
+            world.log("exits: " + e);
+            world.tally.count("transactional producers ended by " + e.getClass().getSimpleName());
+            Thread.sleep(200);
+            replace(id, SimProcess.current());
+        }
+    }
+
+    private void fill(Transactor transactor, String id, SeededRandom random) throws InterruptedException {
+        SimProcess self = SimProcess.current();
+        transactor.send();
+        if (random.oneIn(10)) {
+            replace(id, self);
+        }
+        Thread.sleep(random.oneIn(25) ? Transactor.TIMEOUT_MS + 200 : random.below(400));
+        transactor.send();
+        if (random.oneIn(15)) {
+            // The producer dies at about the time of its decision.
+            world.timeline.after(random.below(30_000), () -> {
+                self.kill();
+                replace(id, self);
+            });
+        }
+    }
+
+    private void replace(String id, SimProcess producer) {
+        if (newest.get(id) == producer) {
+            startProducer(id);
+        }
+    }
+
+    private void setProtocol(int version) throws InterruptedException {
+        FeatureUpdate update = new FeatureUpdate(
+                (short) version,
+                version == 2 ? FeatureUpdate.UpgradeType.UPGRADE : FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+        world.succeeds(
+                "transaction.version=" + version,
+                cluster.admin()
+                        .updateFeatures(Map.of("transaction.version", update), new UpdateFeaturesOptions())
+                        .all());
+    }
+
+    @Override
+    public List<Action> actions() {
+        Admin admin = cluster.admin();
+        return List.of(
+                new Action("change the transaction protocol", 3, random -> setProtocol(random.below(3))),
+                new Action(
+                        "fence a producer",
+                        5,
+                        random -> world.succeeds(
+                                "fencing",
+                                admin.fenceProducers(List.of(random.pick(IDS), "transactor-idle"))
+                                        .all())),
+                new Action("describe transactions", 10, random -> {
+                    TopicPartition partition = new TopicPartition(random.pick(cluster.ledger.shared()).name, 0);
+                    world.succeeds(
+                            "describing transactions",
+                            admin.describeTransactions(IDS).all());
+                    world.succeeds(
+                            "describing producers",
+                            admin.describeProducers(List.of(partition)).all());
+                }));
+    }
+
+    @Override
+    public void drain() throws Exception {
+        world.await("the transactional producers", () -> producers.stream().noneMatch(SimProcess::isAlive));
+        world.await("all transactions to end", () -> {
+            var listing = cluster.admin().listTransactions().all();
+            return world.succeeds("listing transactions", listing)
+                    && listing.get().stream()
+                            .filter(one -> IDS.contains(one.transactionalId()))
+                            .noneMatch(one -> one.state().name().matches("ONGOING|PREPARE.*"));
+        });
+    }
+
+    @Override
+    public void verify() throws Exception {
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        cluster.ledger.shared().stream()
+                .flatMap(TopicHistory::topicPartitions)
+                .forEach(partition -> ends.put(partition, OffsetSpec.latest()));
+        world.await("the last stable offsets to reach the high watermarks", () -> {
+            var all = cluster.admin().listOffsets(ends).all();
+            var stable = cluster.admin()
+                    .listOffsets(ends, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                    .all();
+            if (world.succeeds("listing offsets", KafkaFuture.allOf(all, stable))) {
+                for (var end : all.get().entrySet()) {
+                    if (stable.get().get(end.getKey()).offset()
+                            >= end.getValue().offset()) {
+                        ends.remove(end.getKey());
+                    }
+                }
+            }
+            return ends.isEmpty();
+        });
+    }
+}

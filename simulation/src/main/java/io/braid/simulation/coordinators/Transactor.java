@@ -1,0 +1,133 @@
+package io.braid.simulation.coordinators;
+
+import io.braid.client.MemberOffsets;
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerRecord;
+import io.braid.client.producer.Serializer;
+import io.braid.client.producer.TransactionalProducer;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.Write;
+import io.braid.simulation.ledger.Write.Decision;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** A transactional producer of Braid or kafka-clients, which enters its records and outcomes in the ledger. */
+final class Transactor {
+    static final int TIMEOUT_MS = 3_000;
+
+    private final Cluster cluster;
+    private final String name;
+    private final SeededRandom random;
+    private final Client client;
+    private AtomicReference<Decision> decision;
+
+    private record Client(
+            Runnable begin,
+            Consumer<Write> send,
+            Consumer<MemberOffsets> sendOffsets,
+            Runnable commit,
+            Runnable abort) {}
+
+    Transactor(Cluster cluster, String id, SeededRandom random) {
+        this.cluster = cluster;
+        this.random = random;
+        name = SimProcess.current().name();
+        client = random.oneIn(3) ? kafka(id) : braid(id);
+    }
+
+    private Client braid(String id) {
+        TransactionalProducer<String, String> producer = Producer.builder(
+                        cluster.bootstrap(), Serializer.string(), Serializer.string())
+                .transactionTimeout(Duration.ofMillis(TIMEOUT_MS))
+                .buildTransactional(id);
+        Consumer<Write> send = write -> producer.send(
+                new ProducerRecord<>(
+                        write.topic.name,
+                        OptionalInt.of(write.partition),
+                        OptionalLong.empty(),
+                        write.key,
+                        write.value,
+                        List.of()),
+                (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1));
+        return new Client(producer::begin, send, producer::sendOffsets, producer::commit, producer::abort);
+    }
+
+    @SuppressWarnings({"removal", "FutureReturnValueIgnored"
+    }) // No consumer supplies the metadata, and a callback has the result.
+    private Client kafka(String id) {
+        KafkaProducer<String, String> producer = new KafkaProducer<>(
+                cluster.clientSettings("transactional.id", id, "transaction.timeout.ms", TIMEOUT_MS),
+                new StringSerializer(),
+                new StringSerializer());
+        producer.initTransactions();
+        return new Client(
+                producer::beginTransaction,
+                write -> producer.send(
+                        new org.apache.kafka.clients.producer.ProducerRecord<>(
+                                write.topic.name, write.partition, write.key, write.value),
+                        (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1)),
+                read -> producer.sendOffsetsToTransaction(read.offsets(), new ConsumerGroupMetadata(read.groupId())),
+                producer::commitTransaction,
+                producer::abortTransaction);
+    }
+
+    /** Runs a transaction, and returns whether it committed. Throws if the producer cannot continue. */
+    boolean transact(SimProcess.Task body) throws Exception {
+        client.begin.run();
+        decision = new AtomicReference<>(Decision.OPEN);
+        try {
+            body.run();
+            if (!random.oneIn(4)) {
+                decision.set(Decision.UNKNOWN);
+                client.commit.run();
+                decision.set(Decision.COMMITTED);
+                cluster.world.log("committed");
+                cluster.world.tally.count("transactions committed");
+                return true;
+            }
+        } catch (KafkaException e) {
+            cluster.world.log("the transaction failed: " + e);
+        }
+        decision.compareAndSet(Decision.OPEN, Decision.ABORTED);
+        client.abort.run();
+        cluster.world.check(
+                decision.getAndSet(Decision.ABORTED) != Decision.COMMITTED,
+                "transactions are atomic",
+                () -> name + " aborted a transaction that a consumer has read");
+        cluster.world.log("aborted");
+        cluster.world.tally.count("transactions aborted");
+        return false;
+    }
+
+    /** Sends a few records to the shared topics. */
+    void send() {
+        AtomicReference<Decision> current = decision;
+        SimProcess process = SimProcess.current();
+        for (long left = random.between(1, 3); left > 0; left--) {
+            Write write = cluster.ledger.newWrite(name, random);
+            write.decision =
+                    () -> current.get() == Decision.OPEN && !process.isAlive() ? Decision.ABORTED : current.get();
+            // One visible record obliges every reader to receive the entire transaction.
+            write.onReadCommitted = () -> current.compareAndSet(Decision.UNKNOWN, Decision.COMMITTED);
+            client.send.accept(write);
+        }
+    }
+
+    void sendOffsets(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
+        client.sendOffsets.accept(new MemberOffsets(group, "", -1, Optional.empty(), offsets));
+    }
+}
