@@ -3,6 +3,7 @@ package io.braid.simulation.replication;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.agent.Probes;
@@ -69,8 +70,10 @@ final class PartitionOracle {
     private void onBatch(Machine machine, Object applier, int row, ByteBuffer buffer, int at) {
         long expected = table(applier).nextOffset(row);
         long offset = BatchHeader.baseOffset(buffer, at);
+        // A move copies the gaps that compaction and deletions have left.
+        boolean moved = table(applier).partition(row) >= PartitionKey.FIRST_MOVED;
         world.check(
-                offset == expected,
+                moved ? offset >= expected : offset == expected,
                 "offsets are consecutive",
                 () -> machine + " appends offset " + offset + " instead of " + expected + " at LSN "
                         + nextLsn(applier));
