@@ -17,13 +17,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends single requests in their latest versions, on one connection per broker and API. Used by one process. */
-final class Requests {
+public final class Requests {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private final Map<List<Object>, ReconnectingLink> links = new HashMap<>();
     private EventLoopGroup loops;
 
     /** Returns the response, or empty if none arrives. */
-    <R> Optional<R> send(Machine broker, ApiMessage request, Class<R> type) throws InterruptedException {
+    public <R> Optional<R> send(Machine broker, ApiMessage request, Class<R> type) throws InterruptedException {
         if (loops == null) {
             loops = SimProcess.current().runtime().eventLoops("requests", 1);
         }

@@ -4,6 +4,7 @@ import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.mirror.MirrorBugs;
+import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.replication.ReplicationBugs;
 import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.views.ViewWorkload;
@@ -19,6 +20,7 @@ public final class Bugs {
         all.addAll(MoveWorkload.BUGS);
         all.addAll(ViewWorkload.BUGS);
         all.addAll(ReplicationBugs.ALL);
+        all.addAll(QueueBugs.all());
         all.addAll(MirrorBugs.all());
         all.addAll(ArchiveBugs.ALL);
         all.addAll(TransactionBugs.ALL);

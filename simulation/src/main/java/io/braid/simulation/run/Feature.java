@@ -7,6 +7,7 @@ import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.mirror.MirrorWorkload;
+import io.braid.simulation.queues.QueueWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
 import io.braid.simulation.topics.BalancerWorkload;
@@ -32,6 +33,7 @@ public enum Feature {
     PLACEMENT(PlacementWorkload::new),
     DISKS(DiskFaults::new),
     CLOCK_JUMPS(ClockJumps::new),
+    QUEUES(QueueWorkload::new),
     MIRRORING(MirrorWorkload::new),
     ARCHIVE(ArchiveWorkload::new),
     TRANSACTIONS(TransactionWorkload::new),
