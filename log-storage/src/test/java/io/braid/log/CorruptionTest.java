@@ -121,6 +121,28 @@ class CorruptionTest {
     }
 
     @Test
+    void lostTailIsReportedUntilTheLogContinues() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            for (int i = 0; i < 5; i++) {
+                log.append(0, 1, 3000);
+            }
+            log.log.flusher().flush();
+            long last = position(log, 4) + 1000;
+            try (LogFixture after = crash(log, "rot", files -> zero(active(files), last, 100))) {
+                assertThat(after.log.lostEntries()).isPresent();
+                after.kill(temp.resolve("killed"));
+                assertThat(after.log.lostEntries()).isPresent();
+                after.reopen();
+                assertThat(after.log.lostEntries()).isPresent();
+
+                after.append(0, 1, 10);
+                after.reopen();
+                assertThat(after.log.lostEntries()).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void recoveryContinuesAfterZeroedPage() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             for (int i = 0; i < 40; i++) {

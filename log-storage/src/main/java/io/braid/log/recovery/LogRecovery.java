@@ -184,6 +184,7 @@ public final class LogRecovery {
         }
         forgetCompactedAborts();
         archived.finish(tables);
+        checkFlushedEnd(nextLsn);
         int nextOrdinal = nextOrdinal(nextLsn);
         context.events()
                 .onRecovered(
@@ -203,6 +204,23 @@ public final class LogRecovery {
             long compactedEnd = segments.compacted()
                     .endOffset(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
             tables.transactions.onCompacted(row, compactedEnd);
+        }
+    }
+
+    /**
+     * Reports a lost tail again after an earlier recovery has sealed the shortened segment. That process may have ended
+     * before the replica left the ISR.
+     */
+    private void checkFlushedEnd(long nextLsn) {
+        List<Segment> all = segments.all();
+        if (all.isEmpty() || report.lost().isPresent()) {
+            return;
+        }
+        Segment last = all.get(all.size() - 1);
+        if (!last.isSorted()
+                && last.ordinal() == LogPosition.segment(forcedMark)
+                && last.endPosition() < LogPosition.position(forcedMark)) {
+            report.lost(nextLsn, nextLsn, last.file().path(), last.endPosition(), "flushed entries are missing");
         }
     }
 
