@@ -28,8 +28,8 @@ public final class Machine {
     public final SimClock clock;
     public final SimDisk disk;
 
-    /** Whether a fault has ever destroyed log entries after their fsync. */
-    public boolean lostFlushedEntries;
+    /** Whether a fault has ever corrupted flushed data. */
+    public boolean corrupted;
 
     private final Cluster cluster;
     private final World world;
@@ -101,7 +101,8 @@ public final class Machine {
 
     private void exit() {
         kill();
-        world.timeline.after(RESTART_US, this::start);
+        SimProcess exited = process;
+        world.timeline.afterUnless(RESTART_US, () -> process != exited, this::start);
     }
 
     /** Like SIGKILL. */

@@ -50,6 +50,10 @@ public final class World {
         return features.contains(feature);
     }
 
+    public boolean hasOnly(String feature) {
+        return features.equals(Set.of(feature));
+    }
+
     public boolean isWriting() {
         return writing;
     }

@@ -48,9 +48,9 @@ public final class DiskFaults implements Workload {
                     return () -> repair(machine);
                 }),
                 outages.harmless("kill during a change", 15, DiskFaults::killDuringChange),
-                outages.harmless("faulty reads", 10, DiskFaults::disturbReads),
-                outages.destructive("corrupt a file", 10, this::corruptDerivedFile),
-                outages.destructive("lose flushed entries", 15, this::loseFlushedEntries),
+                outages.destructive("faulty reads", 10, DiskFaults::disturbReads),
+                outages.destructive("corrupt files", 10, this::corruptDerivedFiles),
+                outages.destructive("lose flushed entries", 20, this::loseFlushedEntries),
                 outages.destructive("replace a disk", 10, this::replace));
     }
 
@@ -82,6 +82,7 @@ public final class DiskFaults implements Workload {
     }
 
     private static SimProcess.Task disturbReads(Machine machine, SeededRandom random) {
+        machine.corrupted = true;
         SimDisk.ReadFault fault = random.oneIn(3) ? SimDisk.ReadFault.FAIL : SimDisk.ReadFault.CORRUPT;
         machine.disk.useLatency(access -> {
             boolean strikes =
@@ -101,24 +102,24 @@ public final class DiskFaults implements Workload {
         machine.start();
     }
 
-    /** Flips a bit in a file that the node can rebuild from its log. */
-    private SimProcess.Task corruptDerivedFile(Machine machine, SeededRandom random) throws Exception {
+    /** Flips bits in files that the node can rebuild from its log or copy from a leader. */
+    private SimProcess.Task corruptDerivedFiles(Machine machine, SeededRandom random) throws Exception {
         machine.stop();
         List<Path> files = find(
                 machine.disk.mount(),
                 random.pick(List.of("checkpoint-.*", "state-.*", ".*\\.idx", "forced|log.properties")));
-        if (!files.isEmpty()) {
-            Path file = random.pick(files);
+        for (Path file : files.stream().filter(each -> !random.oneIn(3)).toList()) {
             cluster.world.log("corrupt " + file);
             machine.disk.corrupt(file);
+            machine.corrupted = true;
         }
         return machine::start;
     }
 
     /** Cuts each active segment before its flushed position, like a disk that ignores fsync. */
-    private SimProcess.Task loseFlushedEntries(Machine machine, SeededRandom random) throws IOException {
+    private SimProcess.Task loseFlushedEntries(Machine machine, SeededRandom random) throws Exception {
         machine.kill();
-        machine.lostFlushedEntries = true;
+        machine.corrupted = true;
         for (Path file : find(machine.disk.mount(), ".*\\.cq4")) {
             long mark = FlushMark.read(file.getParent().resolveSibling("forced"));
             if (LogPosition.position(mark) > 0
@@ -130,6 +131,12 @@ public final class DiskFaults implements Workload {
             }
         }
         machine.start();
+        if (random.oneIn(2)) {
+            // The node may die after its recovery has found the loss, but before it has left the ISR.
+            Thread.sleep(random.between(1, 30));
+            machine.kill();
+            machine.start();
+        }
         return cluster::awaitServing;
     }
 

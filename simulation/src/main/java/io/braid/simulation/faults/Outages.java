@@ -10,7 +10,7 @@ import io.braid.simulation.kernel.SimProcess;
 import java.util.List;
 
 /** Turns faults into actions, and limits their overlap to the combinations that Braid promises to survive. */
-final class Outages {
+public final class Outages {
     private static final long SETTLE_MS = 200;
     private static final int SETTLE_ATTEMPTS = 25;
 
@@ -18,11 +18,11 @@ final class Outages {
     private final World world;
 
     /** Starts a fault, and returns its repair. */
-    interface Fault {
+    public interface Fault {
         SimProcess.Task strike(Machine machine, SeededRandom random) throws Exception;
     }
 
-    Outages(Cluster cluster) {
+    public Outages(Cluster cluster) {
         this.cluster = cluster;
         world = cluster.world;
     }
@@ -41,7 +41,7 @@ final class Outages {
     }
 
     /** Returns a fault that loses data. It strikes alone, and only while all replicas are in sync. */
-    Action destructive(String name, int weight, Fault fault) {
+    public Action destructive(String name, int weight, Fault fault) {
         return new Action(name, weight, random -> {
             if (cluster.struck.containsAll(cluster.machines)) {
                 return;

@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Checks each decision about a shard, and that all nodes derive the same images from the metadata log. */
 final class MetadataOracle {
     private final World world;
-    private final Consumer<ShardImage> onShardChanged;
+    private final IntFunction<ShardOracle> shards;
     private final NavigableMap<Long, ClusterImage> images =
             new TreeMap<>(Map.of(ClusterImage.EMPTY.version(), ClusterImage.EMPTY));
 
-    MetadataOracle(NodeProbes probes, Consumer<ShardImage> onShardChanged) {
-        this.onShardChanged = onShardChanged;
+    MetadataOracle(NodeProbes probes, IntFunction<ShardOracle> shards) {
+        this.shards = shards;
         world = probes.cluster().world;
         probes.after(
                 "controller.MetadataState.apply",
@@ -69,7 +69,7 @@ final class MetadataOracle {
             before.shard(shard.id()).filter(old -> !old.equals(shard)).ifPresent(old -> {
                 world.log(cause.getClass().getSimpleName() + " results in " + shard);
                 checkChange(old, shard, cause);
-                onShardChanged.accept(shard);
+                shards.apply(shard.id()).checkInSync(shard);
             });
         }
     }
@@ -109,7 +109,13 @@ final class MetadataOracle {
         boolean verified = cause instanceof Command.AlterShard
                 || cause instanceof Command.AlterShards
                 || cause instanceof Command.RecoverShard;
-        world.check(verified || old.isr().containsAll(shard.isr()), "elections are clean", change);
+        if (!verified && !old.isr().containsAll(shard.isr())) {
+            world.check(
+                    cause instanceof Command.ElectLeaders request && request.election() == Command.Election.UNCLEAN,
+                    "elections are clean",
+                    change);
+            shards.apply(shard.id()).onUncleanElection(shard.leaderEpoch());
+        }
         if (!shard.replicas().containsAll(old.settledReplicas())) {
             world.tally.count("shards moved");
             world.check(

@@ -1,39 +1,28 @@
 package io.braid.simulation.replication;
 
-import io.braid.broker.operator.OperatorApis;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
-import io.braid.controller.Proposal;
-import io.braid.controller.RequestId;
 import io.braid.image.ShardImage;
-import io.braid.protocol.network.ProtocolClient;
-import io.braid.quorum.message.SubmitCommandRequest;
-import io.braid.quorum.message.SubmitCommandResponse;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.kernel.SimProcess;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import java.time.Duration;
+import io.braid.simulation.topics.TopicClient;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 
 /** An operator who moves shards, cordons brokers, elects preferred leaders and adds replicas to pools. */
 public final class PlacementWorkload implements Workload {
     private final Cluster cluster;
+    private final SeededRandom brokers;
 
     public PlacementWorkload(Cluster cluster) {
         this.cluster = cluster;
         // A move needs a broker without a replica of the shard.
         cluster.set("default.replication.factor=" + (cluster.machines.size() - 1));
         SeededRandom random = cluster.world.random("placement");
+        brokers = random.split();
         cluster.set("replica.move.max.concurrent=" + random.between(1, 2));
         cluster.set("replica.catch.up.bytes.per.second=" + random.pick(List.of(1L << 20, Long.MAX_VALUE)));
     }
@@ -78,29 +67,14 @@ public final class PlacementWorkload implements Workload {
     @Override
     public void heal() throws Exception {
         for (Machine machine : cluster.machines) {
-            cluster.world.await(
-                    "the end of the cordon of " + machine, () -> submit(new Command.CordonBroker(machine.id, false)));
+            cluster.world.await("the end of the cordon of " + machine, () -> {
+                submit(new Command.CordonBroker(machine.id, false));
+                return !cluster.image().broker(machine.id).orElseThrow().cordoned();
+            });
         }
     }
 
-    private boolean submit(Command command) throws InterruptedException {
-        EventLoopGroup loop = SimProcess.current()
-                .local("placement", () -> new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()));
-        Machine broker = cluster.machines.stream()
-                .filter(each -> !cluster.struck.contains(each))
-                .findFirst()
-                .orElse(cluster.machine(1));
-        SubmitCommandRequest request = new SubmitCommandRequest(
-                CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command)));
-        try (ProtocolClient client = ProtocolClient.connect(broker.host.ip(), 9092, OperatorApis.CATALOG, loop)
-                .get()) {
-            return ((SubmitCommandResponse)
-                            client.send(OperatorApis.SUBMIT_COMMAND, (short) 0, request, Duration.ofSeconds(10))
-                                    .get())
-                    .result()
-                    .ok();
-        } catch (ExecutionException e) {
-            return false;
-        }
+    private void submit(Command command) throws InterruptedException {
+        new TopicClient(cluster).submit(command, brokers);
     }
 }

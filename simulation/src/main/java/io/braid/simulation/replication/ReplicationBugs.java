@@ -67,7 +67,7 @@ public final class ReplicationBugs {
             bug(
                     "no-truncation",
                     "a diverged follower does not truncate its log",
-                    "none",
+                    "unclean-elections",
                     SHARD + "replica.FetchResponder.divergence",
                     call -> Optional.empty()),
             bug(
@@ -94,13 +94,13 @@ public final class ReplicationBugs {
             bug(
                     "same-epoch-after-power-loss",
                     "a restarted broker remains leader in the epoch of its previous incarnation",
-                    "none",
+                    "disks",
                     CONTROLLER + "ShardDecisions.onNewIncarnation",
                     call -> List.of()),
             bug(
                     "checkpoint-above-truncation",
                     "a log is recovered from a checkpoint above a later truncation",
-                    "cold-state",
+                    "unclean-elections",
                     "io.braid.log.files.LogFiles.removeCheckpointsAbove",
                     call -> null),
             bug(
@@ -150,7 +150,7 @@ public final class ReplicationBugs {
             bug(
                     "active-segment-not-recovered",
                     "recovery ignores the segments that were not sealed",
-                    "none",
+                    "disks",
                     "io.braid.log.recovery.LogRecovery.loadUnsealed",
                     call -> {
                         call.arguments()[0] = List.of();

@@ -33,7 +33,7 @@ public final class ReplicationChecks implements Workload {
         cluster.machines.forEach(machine -> machine.disk.useMappings(random.oneIn(2)));
 
         NodeProbes probes = new NodeProbes(cluster);
-        metadata = new MetadataOracle(probes, shard -> oracle(shard.id()).checkInSync(shard));
+        metadata = new MetadataOracle(probes, this::oracle);
         new PartitionOracle(world).observe(probes);
         observeReplicas(probes);
         observeLogs(probes);
@@ -88,18 +88,23 @@ public final class ReplicationChecks implements Workload {
         probes.after(
                 "log.recovery.LossReport.lost",
                 (machine, call, result) -> world.check(
-                        call.arguments().length == 0 || machine.lostFlushedEntries,
+                        call.arguments().length == 0 || isCorruptionInjected(),
                         "recovery finds all flushed entries",
                         () -> machine + " reports " + Arrays.toString(call.arguments())));
         probes.after(
                 "broker.shard.ShardHost.goOffline",
                 (machine, call, result) -> world.check(
                         machine.disk.hasFailed()
-                                || (world.has("disks")
+                                || (isCorruptionInjected()
                                         && Probes.read(call.self(), "log", SharedLog.class)
                                                 .stateIsCorrupt()),
                         "only a faulty disk takes a shard offline",
                         () -> machine + ": " + call.argument(Exception.class)));
+    }
+
+    /** Snapshots copy corrupt files. A log without a valid checkpoint also reports its deleted segments as lost. */
+    private boolean isCorruptionInjected() {
+        return cluster.machines.stream().anyMatch(machine -> machine.corrupted);
     }
 
     @Override

@@ -28,6 +28,7 @@ final class ShardOracle {
 
     private EpochTable epochs = new EpochTable();
     private long commitLsn;
+    private int uncleanEpoch = -1;
 
     private record Replica(SharedLog log, ShardReplica core, InSyncWithdrawal withdrawal) {
         @Override
@@ -77,8 +78,17 @@ final class ShardOracle {
         }
     }
 
+    /** Starts a new history, in which the commits of earlier epochs do not count. */
+    void onUncleanElection(int leaderEpoch) {
+        uncleanEpoch = leaderEpoch;
+        commitLsn = 0;
+    }
+
     /** Called when a replica has advanced its commit LSN. */
     void onCommit(Machine machine, ShardImage shard, SharedLog log, long lsn) {
+        if (replicas.get(machine.id).core.leaderEpoch() < uncleanEpoch) {
+            return;
+        }
         Supplier<String> detail =
                 () -> machine + " commits " + lsn + " of " + replicas.get(machine.id) + ", but " + describe(shard);
         world.check(

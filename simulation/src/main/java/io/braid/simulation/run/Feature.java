@@ -10,6 +10,7 @@ import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
+import io.braid.simulation.replication.UncleanElections;
 import io.braid.simulation.topics.BalancerWorkload;
 import io.braid.simulation.topics.CompactionWorkload;
 import io.braid.simulation.topics.EmptyTopicWorkload;
@@ -31,6 +32,7 @@ public enum Feature {
     BALANCER(BalancerWorkload::new),
     COLD_STATE(ColdStateWorkload::new),
     PLACEMENT(PlacementWorkload::new),
+    UNCLEAN_ELECTIONS(UncleanElections::new),
     DISKS(DiskFaults::new),
     CLOCK_JUMPS(ClockJumps::new),
     QUEUES(QueueWorkload::new),

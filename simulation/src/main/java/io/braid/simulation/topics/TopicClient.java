@@ -105,7 +105,7 @@ public record TopicClient(Cluster cluster) {
     }
 
     /** Reads a topic of a {@link TopicWriter}, and checks its records. Retries if a deposed leader omits the last ones. */
-    List<Write> readChecked(TopicHistory topic) throws Exception {
+    public List<Write> readChecked(TopicHistory topic) throws Exception {
         List<Write> writes = new ArrayList<>();
         awaitReads(() -> {
             Reader reader = new Reader(cluster.ledger, "topic-reader", false);
@@ -145,7 +145,7 @@ public record TopicClient(Cluster cluster) {
                 Math.max(1, cluster.image().shardOf(topic, partition).leader())));
     }
 
-    void submit(Command command, SeededRandom random) throws InterruptedException {
+    public void submit(Command command, SeededRandom random) throws InterruptedException {
         byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
         cluster.world.succeeds(
                 command.toString(), sender(random.pick(cluster.machines)).exchange(new SubmitCommandRequest(bytes), 0));

@@ -41,7 +41,7 @@ public final class TopicWriter {
     }
 
     /** Queues a record without blocking, so a probe may call it. */
-    void send(TopicHistory topic, int partition) {
+    public void send(TopicHistory topic, int partition) {
         Write write = cluster.ledger.newWrite(name, topic, partition, random);
         if (!cluster.ledger.shared().contains(topic) && random.oneIn(5)) {
             tombstones.add(write);

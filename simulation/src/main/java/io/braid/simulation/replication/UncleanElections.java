@@ -1,0 +1,94 @@
+package io.braid.simulation.replication;
+
+import io.braid.controller.Command;
+import io.braid.image.ShardImage;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.faults.Outages;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.topics.TopicClient;
+import java.util.List;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** Gives up committed records of one topic through unclean elections. Its replicas must still converge. */
+public final class UncleanElections implements Workload {
+    private static final String TOPIC = "lossy";
+
+    private final Cluster cluster;
+    private final World world;
+
+    /** Another feature could store its records in the same pool. */
+    private final boolean enabled;
+
+    public UncleanElections(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        enabled = world.hasOnly("unclean-elections");
+    }
+
+    @Override
+    public void start() throws Exception {
+        if (!enabled) {
+            return;
+        }
+        // Its replication factor gives the topic a separate pool.
+        cluster.admin()
+                .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 2)))
+                .all()
+                .get();
+        world.spawn("lossy-producer", () -> {
+            KafkaProducer<String, String> producer = new KafkaProducer<>(
+                    cluster.clientSettings("acks", "1"), new StringSerializer(), new StringSerializer());
+            while (world.isWriting()) {
+                var unused = producer.send(new ProducerRecord<>(TOPIC, "x".repeat(5_000)));
+                Thread.sleep(200);
+            }
+        });
+    }
+
+    @Override
+    public List<Action> actions() {
+        return enabled
+                ? List.of(new Outages(cluster).destructive("unclean election", 40, (any, random) -> elect(random)))
+                : List.of();
+    }
+
+    /** Lets the leader commit alone, and then replaces it with its outdated follower. */
+    private SimProcess.Task elect(SeededRandom random) throws Exception {
+        Machine leader = cluster.machine(shard().leader());
+        Machine follower =
+                cluster.machine(shard().replicas().get(1 - shard().replicas().indexOf(leader.id)));
+
+        follower.stop();
+        world.await("the leader to commit alone", () -> shard().isr().equals(List.of(leader.id)));
+        Thread.sleep(random.between(300, 1_000));
+        if (random.oneIn(5)) {
+            leader.process().pause();
+        } else {
+            leader.stop();
+        }
+        follower.start();
+        world.await(
+                "the shard to lose its leader", () -> shard().leader() == ShardImage.NO_LEADER && follower.isServing());
+        world.await("the unclean election", () -> {
+            new TopicClient(cluster)
+                    .submit(new Command.ElectLeaders(Command.Election.UNCLEAN, List.of(shard().id())), random);
+            return shard().leader() == follower.id;
+        });
+        return () -> {
+            leader.process().resume();
+            leader.start();
+        };
+    }
+
+    private ShardImage shard() {
+        return cluster.image().shardOf(cluster.image().topic(TOPIC).orElseThrow(), 0);
+    }
+}
