@@ -279,6 +279,8 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
             if (topic.isPresent() && !link.mirrors(topic.get())) {
                 if (last && topic.get().isView() && !offset.isAbsent()) {
                     localGroups.expectViewOffsets(key.groupId(), key.topic());
+                } else if (!last && !topic.get().isView() && !offset.isAbsent() && link.selects(key.topic())) {
+                    defer(key, offset); // a feed does not report it again when the operator deletes the local topic
                 }
                 return;
             }

@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.image.MirrorLink;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -23,6 +24,9 @@ final class OffsetSync {
     /** The previous pass, or null if the next round must read everything. */
     private OffsetPass previous;
 
+    /** The link's generation when that pass started. It changes when an operator deletes a copy, and thus its offsets. */
+    private int generation;
+
     OffsetSync(LocalLink local, OffsetTarget target, LongSupplier clockMs) {
         this.local = local;
         this.target = target;
@@ -45,9 +49,11 @@ final class OffsetSync {
 
     /** Runs one round, and returns whether it read every offset. */
     boolean run(SourceCatalog catalog) {
-        OffsetPass earlier = previous;
+        MirrorLink link = local.in(local.image());
+        OffsetPass earlier = link.generation() == generation ? previous : null;
+        generation = link.generation();
         previous = null;
-        OffsetPass pass = new OffsetPass(local, target, catalog, absent, local.in(local.image())::selects, false);
+        OffsetPass pass = new OffsetPass(local, target, catalog, absent, link::selects, false);
         if (earlier != null) {
             pass.retry(earlier);
         }

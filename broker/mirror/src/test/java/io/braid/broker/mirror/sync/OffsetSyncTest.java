@@ -239,6 +239,34 @@ class OffsetSyncTest {
     }
 
     @Test
+    void topicThatIsCopiedAgainRegainsItsUnchangedOffsets() {
+        assertThatOffsetsFollowTheLocalDeletionOf("t");
+    }
+
+    @Test
+    void offsetWaitsUntilALocalTopicMakesRoomForTheCopy() {
+        cluster.createLocal("mine");
+        cluster.put("mine", 1);
+        cluster.syncTopics();
+
+        assertThatOffsetsFollowTheLocalDeletionOf("mine");
+    }
+
+    private void assertThatOffsetsFollowTheLocalDeletionOf(String topic) {
+        cluster.byChange = true;
+        commit("g", topic, 700);
+        sync.run(cluster);
+
+        cluster.deleteLocal(topic);
+        committed.clear();
+        sync.run(cluster);
+        cluster.syncTopics();
+        sync.run(cluster);
+
+        assertThat(committed).containsEntry("g", 700L);
+    }
+
+    @Test
     void commandInANoteQuotesTheGroupId() {
         commit("-it's $(g)", "t", 700);
         results.add(new Result(Outcome.COMMITTED_HERE, "t"));
