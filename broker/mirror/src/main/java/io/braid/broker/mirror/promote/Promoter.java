@@ -422,13 +422,30 @@ public final class Promoter {
         });
     }
 
-    /** Renews the notes, so that they name the topics that the source has just created. */
+    /** Renews the notes, so that they name the topics and partitions that the source has just created. */
     private void tryToDiscover() {
-        if (!sourceError.isEmpty() || link.paused()) {
+        Consumer<String> skip = reason -> {
+            report.add("new topics and partitions may be missing, because they could not be compared: " + reason);
             nextStage();
+        };
+        if (!sourceError.isEmpty()) {
+            nextStage();
+        } else if (link.paused()) {
+            skip.accept("the link is paused");
         } else {
-            stages.await(calls.discover(), LAST_SYNC_MS, gaps -> nextStage(), error -> nextStage());
+            stages.await(calls.discover(), LAST_SYNC_MS, this::reportOutdatedCopies, skip);
         }
+    }
+
+    /** Reports the copies that stopped before they could follow a change, because comparisons cover only local partitions. */
+    private void reportOutdatedCopies(List<SyncNote> gaps) {
+        gaps.stream()
+                .map(SyncNote::subject)
+                .filter(name -> image.topic(name).filter(selection::owns).isPresent())
+                .limit(Differences.MAX_NAMED)
+                .forEach(name ->
+                        report.add("the topic " + name + " lacks partitions or settings that it has at the source"));
+        nextStage();
     }
 
     /** Stores the lag that the fetchers know, because they forget it when the topics stop. */

@@ -139,6 +139,30 @@ class PromoterTest implements PromotionCalls {
     }
 
     @Test
+    void forcedPromotionReportsACopyThatLacksNewPartitions() {
+        topicGaps = List.of(
+                new SyncNote(SyncNote.Kind.TOPIC, "b", "cannot be updated", "").asGap(),
+                new SyncNote(SyncNote.Kind.TOPIC, "c", "cannot be updated", "").asGap());
+
+        run(promote(TopicScope.topic("b"), true));
+
+        assertThat(link().promotions().get(0).report())
+                .singleElement()
+                .asString()
+                .contains("topic b lacks partitions");
+    }
+
+    @Test
+    void forcedPromotionOfAPausedLinkReportsThatTopicsMayBeMissing() {
+        apply(MirrorChange.AlterLink.pause(true));
+
+        run(promote(TopicScope.ALL, true));
+
+        assertThat(link().promotions().get(0).report())
+                .anyMatch(line -> line.contains("new topics and partitions may be missing"));
+    }
+
+    @Test
     void forcingOneTopicUnblocksTheOuterPromotion() {
         sourceEnds.put("b-0", -1L);
         Promoter outer = promote(TopicScope.ALL, false);
