@@ -6,6 +6,7 @@ import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -43,13 +44,14 @@ public final class TransactionWriter extends Workload {
     }
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         try (KafkaProducer<byte[], byte[]> producer = clients.transactionalProducer(name)) {
             producer.initTransactions();
             boolean usable = true;
             while (usable && !stopping()) {
                 usable = write(producer, Value.of(number, sequence++));
-                Thread.sleep(onCommitted.isPresent() ? 0 : PAUSE_MS);
+                // Parking keeps the interrupt of an abandoned writer, whose producer would otherwise block on close.
+                LockSupport.parkNanos(onCommitted.isPresent() ? 0 : PAUSE_MS * 1_000_000L);
             }
         }
     }
