@@ -53,7 +53,19 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
         return out.toByteArray();
     }
 
+    /** Downloads a corrupt object twice, because a point that seems unreadable is marked as damaged and gets no new pins. */
     public static RestorePoint load(ObjectStore store, PointId id) throws StoreException {
+        try {
+            return download(store, id);
+        } catch (StoreException e) {
+            if (e.kind() != StoreException.Kind.DAMAGED) {
+                throw e;
+            }
+            return download(store, id);
+        }
+    }
+
+    private static RestorePoint download(ObjectStore store, PointId id) throws StoreException {
         byte[] bytes = store.get(id.pointKey(), MAX_BYTES);
         int length = bytes.length - Integer.BYTES;
         if (length <= Integer.BYTES || ByteBuffer.wrap(bytes).getInt(length) != Pack.crc(bytes, length)) {

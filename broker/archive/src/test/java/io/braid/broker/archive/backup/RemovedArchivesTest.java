@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RemovedArchivesTest {
     @Test
@@ -50,8 +53,9 @@ class RemovedArchivesTest {
         assertThat(left).containsExactlyInAnyOrder(keys(0).segment(name), keys(4).segment(name));
     }
 
-    @Test
-    void pointThatLostItsPinKeepsTheArchive() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void pointThatLostItsPinKeepsTheArchive(int corruptResponses) throws IOException {
         ClusterImage image = ClusterImage.EMPTY.apply(
                 1,
                 List.of(
@@ -66,6 +70,10 @@ class RemovedArchivesTest {
                 id,
                 image,
                 List.of(new ShardBackup(keys(2).shard(), new Pack(List.of()), Optional.of(name), 0, Optional.empty())));
+        AtomicInteger reads = new AtomicInteger();
+        store.inject((operation, key) -> key.equals(id.pointKey()) && reads.getAndIncrement() < corruptResponses
+                ? MemoryStore.Fault.FLIPPED
+                : MemoryStore.Fault.NONE);
         RemovedArchives removed = new RemovedArchives();
 
         removed.sweep(store, image, 0);
