@@ -137,6 +137,7 @@ final class PointOracle implements FaultyStore.Observer {
 
     @Override
     public void onPut(String key, byte[] bytes) throws StoreException {
+        world.check(!key.contains(".hold.lost-after-"), "backups report only real losses", () -> key + " was stored");
         if (!key.endsWith(".point")) {
             return;
         }

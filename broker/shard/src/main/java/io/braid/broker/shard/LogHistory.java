@@ -6,12 +6,13 @@ import io.braid.log.table.EpochTable;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
  * Identifies the entries of a log, as replicas do when they look for a divergence. Immutable.
  *
- * @param lostLsn the first entry that the log's last recovery found missing, or -1
+ * @param lostLsn the first entry that the log's last recovery found missing and that may still be lost, or -1
  */
 public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epochs) {
     /** The start of a leader epoch. */
@@ -22,13 +23,26 @@ public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epo
 
     static LogHistory of(int shardId, SharedLog log) {
         EpochTable table = log.epochs();
-        return new LogHistory(
+        return of(
                 shardId,
                 log.nextLsn(),
-                log.lostEntries().map(LostEntries::fromLsn).orElse(-1L),
+                log.lostEntries(),
                 IntStream.range(0, table.size())
                         .mapToObj(i -> new Epoch(table.epoch(i), table.startLsn(i)))
                         .toList());
+    }
+
+    /**
+     * Ignores a lost tail from before the latest epoch. Either a follower has fetched those entries again, or the epochs reveal
+     * the loss.
+     */
+    static LogHistory of(int shardId, long endLsn, Optional<LostEntries> lost, List<Epoch> epochs) {
+        long latestStartLsn =
+                epochs.isEmpty() ? 0 : epochs.get(epochs.size() - 1).startLsn();
+        long lostLsn = lost.filter(range -> range.toLsn() > range.fromLsn() || range.fromLsn() >= latestStartLsn)
+                .map(LostEntries::fromLsn)
+                .orElse(-1L);
+        return new LogHistory(shardId, endLsn, lostLsn, epochs);
     }
 
     public End end() {
