@@ -16,7 +16,9 @@ import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ final class Jobs {
     /** The last record that is due only after the run, or null. All such records are in the first partition of the first topic. */
     private Write distant;
 
+    private final Deque<TopicHistory> grown = new ArrayDeque<>();
     private SimProcess process;
 
     Jobs(Cluster cluster) {
@@ -78,8 +81,10 @@ final class Jobs {
                         cluster.bootstrap(), Serializer.string(), Serializer.string())
                 .build()) {
             while (world.isWriting()) {
-                TopicHistory topic = random.pick(topics);
-                int partition = topic.partitions - 1 - random.below(Math.min(6, topic.partitions));
+                // A new partition gets the next records, as it would from a busy producer.
+                int choices = grown.isEmpty() ? 6 : 1;
+                TopicHistory topic = grown.isEmpty() ? random.pick(topics) : grown.remove();
+                int partition = topic.partitions - 1 - random.below(Math.min(choices, topic.partitions));
                 for (long left = random.between(1, random.oneIn(10) ? 16 : 4); left > 0; left--) {
                     Write write = cluster.ledger.newWrite("jobs", topic, partition, random);
                     long nowMs = SimProcess.current().clock().wallMs();
@@ -109,7 +114,7 @@ final class Jobs {
             return header(ShareExtensions.DELIVER_AT, "tomorrow", "2023-11-15T10:00:00");
         }
         long delayMs = 1000 * random.between(1, random.oneIn(5) ? 6 : 2);
-        if (write.topic.equals(topics.get(0)) && random.oneIn(5)) {
+        if (write.topic.equals(topics.get(0)) && random.oneIn(3)) {
             delayMs = random.pick(List.of(DAY_MS, 30 * DAY_MS)); // The longer delay exceeds the retention.
             distant = write;
         }
@@ -138,6 +143,7 @@ final class Jobs {
                         .createPartitions(Map.of(topic.name, NewPartitions.increaseTo(count)))
                         .all())) {
             topic.partitions = Math.max(topic.partitions, count);
+            grown.add(topic);
         }
     }
 

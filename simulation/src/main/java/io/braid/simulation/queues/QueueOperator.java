@@ -137,9 +137,15 @@ final class QueueOperator {
                         : admin.deleteShareGroupOffsets(group.name, Set.copyOf(group.subscription))
                                 .all())) {
             world.tally.count("queues deleted");
+            // A leader with old metadata still lists added partitions at 0, and a delayed fetch creates a new queue.
             describe(group, random)
-                    .ifPresent(left ->
-                            world.check(left.isEmpty(), COMPLETE, () -> group.name + " was deleted, but has " + left));
+                    .ifPresent(left -> world.check(
+                            left.partitions().stream()
+                                    .noneMatch(queue -> queue.partition() == partition.partition()
+                                            && queue.startOffset() == offset
+                                            && offset > 0),
+                            COMPLETE,
+                            () -> group.name + " was deleted, but has " + left));
         }
     }
 

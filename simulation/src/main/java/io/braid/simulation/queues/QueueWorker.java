@@ -111,9 +111,9 @@ final class QueueWorker {
         Map<String, Object> settings = cluster.clientSettings("group.id", group.name);
         if (!defaults) {
             settings.put("share.acknowledgement.mode", "explicit");
-            settings.put("share.acquire.mode", random.pick(List.of("record_limit", "batch_optimized")));
         }
         if (!defaults && group.isLight()) {
+            settings.put("share.acquire.mode", random.pick(List.of("record_limit", "batch_optimized")));
             settings.put("max.poll.records", random.pick(List.of(3, 500)));
             settings.put("fetch.max.bytes", random.pick(List.of(10_000, 1 << 20)));
             settings.put("fetch.min.bytes", random.pick(List.of(1, 1, 1_000)));

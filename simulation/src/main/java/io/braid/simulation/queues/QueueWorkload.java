@@ -23,6 +23,7 @@ public final class QueueWorkload implements Workload {
     private final Cluster cluster;
     private final World world;
     private final SeededRandom random;
+    private final boolean viewsShared;
     private final Jobs jobs;
     private final QueueOperator operator;
     private final DeadLetterOracle deadLetters;
@@ -37,6 +38,7 @@ public final class QueueWorkload implements Workload {
         this.cluster = cluster;
         world = cluster.world;
         random = world.random("queues");
+        viewsShared = random.oneIn(5);
         jobs = new Jobs(cluster);
         operator = new QueueOperator(cluster);
         deadLetters = new DeadLetterOracle(cluster, groups);
@@ -52,7 +54,7 @@ public final class QueueWorkload implements Workload {
                 call -> (Boolean) call.proceed()
                         && (world.nowMs() >= scarceUntilMs || usedPercent < call.argument(Integer.class)));
         if (random.oneIn(2)) {
-            Probes.skip(CORE + "Tenants.share", 4);
+            Probes.skip(CORE + "Tenants.share", viewsShared ? 32 : 4);
         }
     }
 
@@ -62,7 +64,6 @@ public final class QueueWorkload implements Workload {
         deadLetters.start();
         // Only one group reads the shared topics, and in large deliveries, because they have most of the records.
         List<TopicHistory> shared = cluster.ledger.shared();
-        boolean viewsShared = random.oneIn(4);
         cluster.admin()
                 .createTopics(List.of(new NewTopic(VIEW, Optional.empty(), Optional.empty())
                         .configs(Map.of("view.of", viewsShared ? "app." : Jobs.PREFIX))))
@@ -75,7 +76,7 @@ public final class QueueWorkload implements Workload {
                         ? jobs.topics
                         : Stream.concat(shared.stream(), jobs.topics.stream()).toList(),
                 Optional.empty());
-        if (random.oneIn(2)) {
+        if (!random.oneIn(4)) {
             QueueGroup plain = new QueueGroup("queue.defaults", jobs, jobs.topics, Optional.empty(), Map.of());
             groups.put(plain.name, plain);
             workers.add(new QueueWorker(cluster, plain, random.oneIn(2)));
