@@ -3,6 +3,10 @@ package io.braid.simulation.run;
 import io.braid.simulation.archive.ArchiveWorkload;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.coordinators.GroupWorkload;
+import io.braid.simulation.coordinators.OffsetWorkload;
+import io.braid.simulation.coordinators.StreamsWorkload;
+import io.braid.simulation.coordinators.TokenWorkload;
 import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
@@ -39,6 +43,10 @@ public enum Feature {
     MIRRORING(MirrorWorkload::new),
     ARCHIVE(ArchiveWorkload::new),
     TRANSACTIONS(TransactionWorkload::new),
+    OFFSETS(OffsetWorkload::new),
+    GROUPS(GroupWorkload::new),
+    STREAMS(StreamsWorkload::new),
+    TOKENS(TokenWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

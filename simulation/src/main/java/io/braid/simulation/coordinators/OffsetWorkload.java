@@ -1,0 +1,84 @@
+package io.braid.simulation.coordinators;
+
+import io.braid.broker.group.OffsetStorage;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.topics.TopicClient;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Plain and transactional offset commits, with limits so low that a few offsets reach the runs, overflow and checkpoints. */
+public final class OffsetWorkload implements Workload {
+    private static final String GROUP = "committer";
+
+    private final Cluster cluster;
+    private final World world;
+    private final SeededRandom random;
+    private final List<TopicHistory> topics = new ArrayList<>();
+    private Committer committer;
+    private SimProcess process;
+
+    public OffsetWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        random = world.random("offsets");
+        cluster.set("offsets.retention.check.interval.ms=2000");
+        Probes.skip(
+                "io.braid.broker.group.OffsetStorage$Limits.of",
+                new OffsetStorage.Limits(
+                        Integer.MAX_VALUE,
+                        random.pick(List.of(2, OffsetStorage.HEAP_OFFSETS)),
+                        random.pick(List.of(2, OffsetStorage.HEAP_TOPICS)),
+                        10));
+        Probes.around("io.braid.broker.group.GroupStats.count", call -> {
+            call.arguments()[2] = 20; // Sweeps measure the lag of further offsets.
+            return call.proceed();
+        });
+        Probes.around("io.braid.broker.coordinator.LogSnapshotter.onLoaded", call -> {
+            Field minRecords = call.self().getClass().getDeclaredField("minRecords");
+            minRecords.setAccessible(true);
+            minRecords.setLong(call.self(), 50);
+            return call.proceed();
+        });
+    }
+
+    @Override
+    public void start() throws Exception {
+        for (int partitions : List.of(5, 1, random.oneIn(4) ? 600 : 70)) {
+            String name = "committed." + partitions;
+            new TopicClient(cluster).create(name, partitions, Map.of());
+            topics.add(cluster.ledger.add(name, partitions));
+        }
+        topics.addAll(cluster.ledger.shared());
+        cluster.admin().listConsumerGroupOffsets(GROUP).all().get(); // Creates the offsets topic.
+        committer = new Committer(cluster, GROUP, topics);
+        process = world.spawn(GROUP, committer::run);
+    }
+
+    @Override
+    public List<Action> actions() {
+        return List.of(
+                new Action("page through offsets", 15, unused -> new GroupOperator(cluster, GROUP).page()),
+                new Action("re-create a topic with offsets", 5, unused -> {
+                    TopicHistory topic = topics.get(0);
+                    topic.topicPartitions().forEach(one -> committer.history.onChange(one, OffsetHistory.NONE, false));
+                    world.succeeds(
+                            "deleting " + topic.name,
+                            cluster.admin().deleteTopics(List.of(topic.name)).all());
+                    new TopicClient(cluster).create(topic.name, topic.partitions, Map.of());
+                }));
+    }
+
+    @Override
+    public void drain() throws Exception {
+        world.await("the offsets to settle", () -> !process.isAlive());
+    }
+}
