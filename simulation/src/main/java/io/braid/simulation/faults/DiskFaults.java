@@ -38,10 +38,7 @@ public final class DiskFaults implements Workload {
         Outages outages = new Outages(cluster);
         return List.of(
                 outages.harmless("slow disk", 15, DiskFaults::slowDown),
-                outages.harmless("full disk", 15, (machine, random) -> {
-                    machine.disk.fill(random.oneIn(3) ? 0 : random.below(400_000));
-                    return machine.disk::heal;
-                }),
+                outages.harmless("full disk", 15, DiskFaults::fill),
                 outages.harmless("failing disk", 15, (machine, random) -> {
                     machine.disk.strikeAfter(
                             random.below(60), random.pick(List.of(SimDisk.Fault.FAIL, SimDisk.Fault.FAIL_ONCE)));
@@ -66,6 +63,20 @@ public final class DiskFaults implements Workload {
             }
         });
         return () -> repair(machine);
+    }
+
+    /** Leaves little space now, or none in the middle of an operation that has already checked for space. */
+    private static SimProcess.Task fill(Machine machine, SeededRandom random) {
+        if (random.oneIn(3)) {
+            machine.kill();
+            machine.start();
+        }
+        if (random.oneIn(2)) {
+            machine.disk.fill(random.below(400_000));
+        } else {
+            machine.disk.strikeAfter(random.below(120), SimDisk.Fault.FILL);
+        }
+        return machine.disk::heal;
     }
 
     /** Strikes a node that is running, shutting down or recovering. */
