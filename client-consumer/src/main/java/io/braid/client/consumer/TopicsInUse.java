@@ -4,6 +4,7 @@ import io.braid.client.ClusterClient;
 import io.braid.client.network.Failures;
 import io.braid.protocol.scan.PatternSlots;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -13,6 +14,7 @@ final class TopicsInUse {
     private final ClusterClient cluster;
     private final SharedFetcher shared;
     private final Runnable renewRouting;
+private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
 
     /** @param renewRouting makes the fetch loop reread the routing table; may be called on any thread */
     TopicsInUse(ClusterClient cluster, SharedFetcher shared, Runnable renewRouting) {
@@ -25,13 +27,14 @@ final class TopicsInUse {
         partitions.topics().stream()
                 .filter(topic -> !PatternSlots.isId(topic.id()))
                 .map(PartitionSet.Topic::name)
-                .forEach(this::use);
+                .forEach(topic -> use(topic, partitions));
     }
 
-    private void use(String topic) {
+    private void use(String topic, PartitionSet partitions) {
         cluster.use(topic).whenComplete((route, failure) -> {
             if (failure == null) {
                 renewRouting.run(); // if the topic was already in the table, no update will follow
+if (partitions.rangesOf(topic).end() > route.partitionCount()) { awaitPartitions(topic); }
             } else if (Failures.cause(failure) instanceof RuntimeException reason) {
                 boolean assigned = shared.get(fetcher -> fetcher.onUnusableTopic(topic, reason));
                 shared.signal();
@@ -43,9 +46,17 @@ final class TopicsInUse {
         });
     }
 
-    private void again(String topic) {
-        if (shared.get(fetcher -> fetcher.assignment().topicNames().contains(topic))) {
-            use(topic);
+    /** Refreshes a route that lacks assigned partitions. No request names them, so no error would trigger a refresh. */
+private void awaitPartitions(String topic) {
+if (!cluster.eventLoop().isShuttingDown() && incomplete.add(topic)) {
+Runnable recheck = () -> { incomplete.remove(topic); again(topic); };
+cluster.eventLoop().execute(cluster::refresh);
+cluster.eventLoop().schedule(recheck, cluster.config().retryBackoffMax().toNanos(), TimeUnit.NANOSECONDS);
+} }
+
+private void again(String topic) {
+PartitionSet assignment = shared.get(Fetcher::assignment);
+if (!assignment.rangesOf(topic).isEmpty()) { use(topic, assignment);
         }
     }
 
