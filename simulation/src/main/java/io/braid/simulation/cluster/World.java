@@ -54,6 +54,8 @@ public final class World {
         return features.equals(Set.of(feature));
     }
 
+    public Set<String> features() { return features; }
+
     public boolean isWriting() {
         return writing;
     }

@@ -14,6 +14,7 @@ import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.World;
 import java.util.HashSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;

@@ -4,6 +4,7 @@ import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

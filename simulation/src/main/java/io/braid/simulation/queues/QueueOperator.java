@@ -13,7 +13,7 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.mirror.Requests;
+import io.braid.simulation.cluster.Requests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

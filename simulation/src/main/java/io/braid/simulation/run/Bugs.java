@@ -5,6 +5,7 @@ import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
+import io.braid.simulation.records.ConditionWorkload;
 import io.braid.simulation.replication.ReplicationBugs;
 import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.views.ViewWorkload;
@@ -24,6 +25,7 @@ public final class Bugs {
         all.addAll(MirrorBugs.all());
         all.addAll(ArchiveBugs.ALL);
         all.addAll(TransactionBugs.ALL);
+        all.addAll(ConditionWorkload.BUGS);
         return all;
     }
 

@@ -11,7 +11,10 @@ import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.mirror.MirrorWorkload;
+import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
+import io.braid.simulation.records.ConditionWorkload;
+import io.braid.simulation.records.GatewayWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
 import io.braid.simulation.replication.UncleanElections;
@@ -47,6 +50,9 @@ public enum Feature {
     GROUPS(GroupWorkload::new),
     STREAMS(StreamsWorkload::new),
     TOKENS(TokenWorkload::new),
+    CONDITIONS(ConditionWorkload::new),
+    GATEWAYS(GatewayWorkload::new),
+    OPERATORS(OperatorWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
