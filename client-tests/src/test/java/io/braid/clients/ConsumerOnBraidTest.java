@@ -1,8 +1,13 @@
 package io.braid.clients;
 
+import io.braid.client.producer.CompressionCodec;
 import java.nio.file.Path;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The consumer on a Braid node. */
@@ -26,5 +31,23 @@ class ConsumerOnBraidTest extends ConsumerContract {
     @Override
     String bootstrap() {
         return server.bootstrap();
+    }
+
+    @Test
+    void assignedNewPartitionIsReadWithoutTheWatch() throws Exception {
+        createAndFill("widened", 1, 1);
+        try (var consumer = builder().client(client -> client.watch(false)).build();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap()))) {
+            consumer.assign(partitions("widened", 1));
+            assertInOrder(read(consumer, 1), 1, 0, 1);
+            admin.createPartitions(Map.of("widened", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+            fill("widened", 2, 1, 2, CompressionCodec.NONE);
+
+            consumer.assign(partitions("widened", 2));
+
+            assertInOrder(read(consumer, 1), 2, 1, 2);
+        }
     }
 }

@@ -14,7 +14,7 @@ final class TopicsInUse {
     private final ClusterClient cluster;
     private final SharedFetcher shared;
     private final Runnable renewRouting;
-private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
+    private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
 
     /** @param renewRouting makes the fetch loop reread the routing table; may be called on any thread */
     TopicsInUse(ClusterClient cluster, SharedFetcher shared, Runnable renewRouting) {
@@ -34,7 +34,9 @@ private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
         cluster.use(topic).whenComplete((route, failure) -> {
             if (failure == null) {
                 renewRouting.run(); // if the topic was already in the table, no update will follow
-if (partitions.rangesOf(topic).end() > route.partitionCount()) { awaitPartitions(topic); }
+                if (partitions.rangesOf(topic).end() > route.partitionCount()) {
+                    awaitPartitions(topic);
+                }
             } else if (Failures.cause(failure) instanceof RuntimeException reason) {
                 boolean assigned = shared.get(fetcher -> fetcher.onUnusableTopic(topic, reason));
                 shared.signal();
@@ -47,16 +49,22 @@ if (partitions.rangesOf(topic).end() > route.partitionCount()) { awaitPartitions
     }
 
     /** Refreshes a route that lacks assigned partitions. No request names them, so no error would trigger a refresh. */
-private void awaitPartitions(String topic) {
-if (!cluster.eventLoop().isShuttingDown() && incomplete.add(topic)) {
-Runnable recheck = () -> { incomplete.remove(topic); again(topic); };
-cluster.eventLoop().execute(cluster::refresh);
-cluster.eventLoop().schedule(recheck, cluster.config().retryBackoffMax().toNanos(), TimeUnit.NANOSECONDS);
-} }
+    private void awaitPartitions(String topic) {
+        if (!cluster.eventLoop().isShuttingDown() && incomplete.add(topic)) {
+            Runnable recheck = () -> {
+                incomplete.remove(topic);
+                again(topic);
+            };
+            cluster.eventLoop().execute(cluster::refresh);
+            cluster.eventLoop()
+                    .schedule(recheck, cluster.config().retryBackoffMax().toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
 
-private void again(String topic) {
-PartitionSet assignment = shared.get(Fetcher::assignment);
-if (!assignment.rangesOf(topic).isEmpty()) { use(topic, assignment);
+    private void again(String topic) {
+        PartitionSet assignment = shared.get(Fetcher::assignment);
+        if (!assignment.rangesOf(topic).isEmpty()) {
+            use(topic, assignment);
         }
     }
 
