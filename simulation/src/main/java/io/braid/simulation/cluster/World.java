@@ -54,7 +54,9 @@ public final class World {
         return features.equals(Set.of(feature));
     }
 
-    public Set<String> features() { return features; }
+    public Set<String> features() {
+        return features;
+    }
 
     public boolean isWriting() {
         return writing;

@@ -20,73 +20,109 @@ import java.util.stream.Stream;
 
 /** Sends conditional appends to the shared topics, in competition with each other and with all other producers. */
 public final class ConditionWorkload implements Workload {
-public static final List<Bug> BUGS = List.of(new Bug("append-ignores-condition", "a leader appends a conditional batch at any offset", "conditions", cluster -> Probes.skip("io.braid.broker.shard.replica.PartitionAppend.fits", true)));
+    public static final List<Bug> BUGS = List.of(new Bug(
+            "append-ignores-condition",
+            "a leader appends a conditional batch at any offset",
+            "conditions",
+            cluster -> Probes.skip("io.braid.broker.shard.replica.PartitionAppend.fits", true)));
 
-private static final String INVARIANT = "append conditions hold";
-private static final int ATTEMPTS = 3;
-private static final int ROUND_MS = 1_000;
+    private static final String INVARIANT = "append conditions hold";
+    private static final int ATTEMPTS = 3;
+    private static final int ROUND_MS = 1_000;
 
-private final Cluster cluster;
-private final World world;
-private final List<SimProcess> writers = new ArrayList<>();
-private final List<Conflict> conflicts = new ArrayList<>();
+    private final Cluster cluster;
+    private final World world;
+    private final List<SimProcess> writers = new ArrayList<>();
+    private final List<Conflict> conflicts = new ArrayList<>();
 
-/** @param nextId the id of the first record that was created after the response */
-private record Conflict(Write rejected, long end, int nextId) {}
+    /** @param nextId the id of the first record that was created after the response */
+    private record Conflict(Write rejected, long end, int nextId) {}
 
-public ConditionWorkload(Cluster cluster) { this.cluster = cluster; world = cluster.world; }
+    public ConditionWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+    }
 
-@Override public void start() {
-for (String name : List.of("conditional-1", "conditional-2")) { writers.add(world.spawn(name, () -> keepWriting(name))); }
-}
+    @Override
+    public void start() {
+        for (String name : List.of("conditional-1", "conditional-2")) {
+            writers.add(world.spawn(name, () -> keepWriting(name)));
+        }
+    }
 
-private void keepWriting(String name) throws Exception {
-SeededRandom random = world.random(name);
-String bootstrap = world.has("gateways") && random.nextBoolean() ? GatewayWorkload.bootstrap(cluster) : cluster.bootstrap();
-var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string()).build();
-while (world.isWriting()) {
-// Both writers select the same partition at the same time.
-SeededRandom round = world.random("condition " + world.nowMs() / ROUND_MS);
-TopicHistory topic = round.pick(cluster.ledger.shared());
-int partition = round.below(topic.partitions);
-OptionalLong end = OptionalLong.of(knownEnd(topic, partition) + (random.oneIn(8) ? 1 : 0));
-for (int i = 0; i < ATTEMPTS && end.isPresent(); i++) {
-List<Write> batch = Stream.generate(() -> cluster.ledger.newWrite(name, topic, partition, random)).limit(random.between(1, 2)).toList();
-end = append(producer, end.getAsLong(), batch);
-}
-Thread.sleep(ROUND_MS - world.nowMs() % ROUND_MS);
-}
-}
+    private void keepWriting(String name) throws Exception {
+        SeededRandom random = world.random(name);
+        String bootstrap = world.has("gateways") && random.nextBoolean()
+                ? GatewayWorkload.bootstrap(cluster)
+                : cluster.bootstrap();
+        var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string())
+                .build();
+        while (world.isWriting()) {
+            // Both writers select the same partition at the same time.
+            SeededRandom round = world.random("condition " + world.nowMs() / ROUND_MS);
+            TopicHistory topic = round.pick(cluster.ledger.shared());
+            int partition = round.below(topic.partitions);
+            OptionalLong end = OptionalLong.of(knownEnd(topic, partition) + (random.oneIn(8) ? 1 : 0));
+            for (int i = 0; i < ATTEMPTS && end.isPresent(); i++) {
+                List<Write> batch = Stream.generate(() -> cluster.ledger.newWrite(name, topic, partition, random))
+                        .limit(random.between(1, 2))
+                        .toList();
+                end = append(producer, end.getAsLong(), batch);
+            }
+            Thread.sleep(ROUND_MS - world.nowMs() % ROUND_MS);
+        }
+    }
 
-private static long knownEnd(TopicHistory topic, int partition) {
-return topic.stored(partition).isEmpty() ? 0 : topic.stored(partition).lastKey() + 1;
-}
+    private static long knownEnd(TopicHistory topic, int partition) {
+        return topic.stored(partition).isEmpty() ? 0 : topic.stored(partition).lastKey() + 1;
+    }
 
-/** Returns the end offset that a conflict reports, or empty if the batch was appended. */
-private OptionalLong append(Producer<String, String> producer, long expected, List<Write> batch) throws Exception {
-try {
-var stored = producer.sendIfEndIs(expected, batch.stream().map(SharedProducer::recordOf).toList()).get();
-for (int i = 0; i < batch.size(); i++) {
-cluster.ledger.onStored(batch.get(i), stored.get(i).offset());
-world.check(batch.get(i).offset() == expected + i, INVARIANT, () -> batch + " expected offset " + expected);
-}
-world.tally.count("conditions met");
-return OptionalLong.empty();
-} catch (ExecutionException e) {
-if (!(e.getCause() instanceof AppendConflictException conflict)) { throw e; }
-world.log(batch + " expected offset " + expected + ", but the end is " + conflict.end());
-world.check(conflict.end() != expected, INVARIANT, () -> batch + " was rejected at its expected offset");
-conflicts.add(new Conflict(batch.get(0), conflict.end(), cluster.ledger.writes().size()));
-batch.forEach(cluster.ledger::onRejected);
-world.tally.count("conditions rejected");
-return OptionalLong.of(conflict.end());
-}
-}
+    /** Returns the end offset that a conflict reports, or empty if the batch was appended. */
+    private OptionalLong append(Producer<String, String> producer, long expected, List<Write> batch) throws Exception {
+        try {
+            var stored = producer.sendIfEndIs(
+                            expected,
+                            batch.stream().map(SharedProducer::recordOf).toList())
+                    .get();
+            for (int i = 0; i < batch.size(); i++) {
+                cluster.ledger.onStored(batch.get(i), stored.get(i).offset());
+                world.check(
+                        batch.get(i).offset() == expected + i, INVARIANT, () -> batch + " expected offset " + expected);
+            }
+            world.tally.count("conditions met");
+            return OptionalLong.empty();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof AppendConflictException conflict)) {
+                throw e;
+            }
+            world.log(batch + " expected offset " + expected + ", but the end is " + conflict.end());
+            world.check(conflict.end() != expected, INVARIANT, () -> batch + " was rejected at its expected offset");
+            conflicts.add(new Conflict(
+                    batch.get(0), conflict.end(), cluster.ledger.writes().size()));
+            batch.forEach(cluster.ledger::onRejected);
+            world.tally.count("conditions rejected");
+            return OptionalLong.of(conflict.end());
+        }
+    }
 
-@Override public void drain() throws Exception { world.await("the conditional appends", () -> writers.stream().noneMatch(SimProcess::isAlive)); }
+    @Override
+    public void drain() throws Exception {
+        world.await("the conditional appends", () -> writers.stream().noneMatch(SimProcess::isAlive));
+    }
 
-@Override public void verify() {
-for (Conflict conflict : conflicts) { for (Write write : conflict.rejected.topic.stored(conflict.rejected.partition).headMap(conflict.end).values()) {
-world.check(write.id < conflict.nextId, "a conflict reports a committed end", () -> write + " was sent after " + conflict);
-} } }
+    @Override
+    public void verify() {
+        for (Conflict conflict : conflicts) {
+            for (Write write : conflict.rejected
+                    .topic
+                    .stored(conflict.rejected.partition)
+                    .headMap(conflict.end)
+                    .values()) {
+                world.check(
+                        write.id < conflict.nextId,
+                        "a conflict reports a committed end",
+                        () -> write + " was sent after " + conflict);
+            }
+        }
+    }
 }

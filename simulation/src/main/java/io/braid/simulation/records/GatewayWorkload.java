@@ -7,28 +7,39 @@ import java.util.List;
 
 /** Writes and reads the shared topics through a gateway listener on every broker. */
 public final class GatewayWorkload implements Workload {
-public static final int PORT = 9192;
+    public static final int PORT = 9192;
 
-private final Cluster cluster;
-private SharedProducer producer;
-private SharedConsumer consumer;
+    private final Cluster cluster;
+    private SharedProducer producer;
+    private SharedConsumer consumer;
 
-public GatewayWorkload(Cluster cluster) {
-this.cluster = cluster;
-cluster.settings.merge("listeners", ",GATEWAY://{ip}:" + PORT, String::concat);
-cluster.set("listener.security.protocol.map=GATEWAY:PLAINTEXT listener.name.gateway.gateway=true");
-SeededRandom random = cluster.world.random("gateways");
-if (random.nextBoolean()) { cluster.set(random.pick(List.of("gateway.hold.ms=500", "gateway.hold.max.bytes=2000"))); }
-}
+    public GatewayWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        cluster.settings.merge("listeners", ",GATEWAY://{ip}:" + PORT, String::concat);
+        cluster.set("listener.security.protocol.map=GATEWAY:PLAINTEXT listener.name.gateway.gateway=true");
+        SeededRandom random = cluster.world.random("gateways");
+        if (random.nextBoolean()) {
+            cluster.set(random.pick(List.of("gateway.hold.ms=500", "gateway.hold.max.bytes=2000")));
+        }
+    }
 
-static String bootstrap(Cluster cluster) { return cluster.bootstrap().replace(":9092", ":" + PORT); }
+    static String bootstrap(Cluster cluster) {
+        return cluster.bootstrap().replace(":9092", ":" + PORT);
+    }
 
-@Override public void start() {
-producer = new SharedProducer(cluster, "gateway-producer", bootstrap(cluster), 1_000);
-consumer = new SharedConsumer(cluster, "gateway-consumer", bootstrap(cluster), 1_000);
-}
+    @Override
+    public void start() {
+        producer = new SharedProducer(cluster, "gateway-producer", bootstrap(cluster), 1_000);
+        consumer = new SharedConsumer(cluster, "gateway-consumer", bootstrap(cluster), 1_000);
+    }
 
-@Override public void drain() throws Exception { producer.drain(); }
+    @Override
+    public void drain() throws Exception {
+        producer.drain();
+    }
 
-@Override public void verify() throws Exception { consumer.verify(); }
+    @Override
+    public void verify() throws Exception {
+        consumer.verify();
+    }
 }

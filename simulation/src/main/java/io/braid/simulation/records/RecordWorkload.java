@@ -6,22 +6,29 @@ import java.util.Map;
 
 /** The load of every run: an idempotent producer, and consumers that must receive all records. */
 public final class RecordWorkload implements Workload {
-private final Cluster cluster;
-private SharedProducer producer;
-private SharedConsumer consumer;
+    private final Cluster cluster;
+    private SharedProducer producer;
+    private SharedConsumer consumer;
 
-public RecordWorkload(Cluster cluster) { this.cluster = cluster; }
+    public RecordWorkload(Cluster cluster) {
+        this.cluster = cluster;
+    }
 
-@Override public void start() throws Exception {
-cluster.createSharedTopic("app.main", 6, Map.of());
-producer = new SharedProducer(cluster, "producer", cluster.bootstrap(), 200);
-consumer = new SharedConsumer(cluster, "consumer", cluster.bootstrap(), 100);
-}
+    @Override
+    public void start() throws Exception {
+        cluster.createSharedTopic("app.main", 6, Map.of());
+        producer = new SharedProducer(cluster, "producer", cluster.bootstrap(), 200);
+        consumer = new SharedConsumer(cluster, "consumer", cluster.bootstrap(), 100);
+    }
 
-@Override public void drain() throws Exception { producer.drain(); }
+    @Override
+    public void drain() throws Exception {
+        producer.drain();
+    }
 
-@Override public void verify() throws Exception {
-new SharedConsumer(cluster, "late-consumer", cluster.bootstrap(), 0).verify();
-consumer.verify();
-}
+    @Override
+    public void verify() throws Exception {
+        new SharedConsumer(cluster, "late-consumer", cluster.bootstrap(), 0).verify();
+        consumer.verify();
+    }
 }

@@ -20,57 +20,79 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes to the shared topics with Braid's or Kafka's idempotent producer. The seed selects the client and the codec. */
 final class SharedProducer {
-private final Cluster cluster;
-private final World world;
-private final String name;
-private final String bootstrap;
-private final int maxPauseMs;
-private final SeededRandom random;
-private final CompressionCodec codec;
-private final SimProcess process;
+    private final Cluster cluster;
+    private final World world;
+    private final String name;
+    private final String bootstrap;
+    private final int maxPauseMs;
+    private final SeededRandom random;
+    private final CompressionCodec codec;
+    private final SimProcess process;
 
-SharedProducer(Cluster cluster, String name, String bootstrap, int maxPauseMs) {
-this.cluster = cluster; this.name = name; this.bootstrap = bootstrap; this.maxPauseMs = maxPauseMs;
-world = cluster.world; random = world.random(name);
-// Most runs need uncompressed records to fill their segments.
-codec = random.oneIn(3) ? random.pick(List.of(CompressionCodec.values())) : CompressionCodec.NONE;
-process = world.spawn(name, random.oneIn(3) ? this::runKafka : this::runBraid);
-}
+    SharedProducer(Cluster cluster, String name, String bootstrap, int maxPauseMs) {
+        this.cluster = cluster;
+        this.name = name;
+        this.bootstrap = bootstrap;
+        this.maxPauseMs = maxPauseMs;
+        world = cluster.world;
+        random = world.random(name);
+        // Most runs need uncompressed records to fill their segments.
+        codec = random.oneIn(3) ? random.pick(List.of(CompressionCodec.values())) : CompressionCodec.NONE;
+        process = world.spawn(name, random.oneIn(3) ? this::runKafka : this::runBraid);
+    }
 
-static ProducerRecord<String, String> recordOf(Write write) {
-return new ProducerRecord<>(write.topic.name, OptionalInt.of(write.partition), OptionalLong.empty(), write.key, write.value, List.of());
-}
+    static ProducerRecord<String, String> recordOf(Write write) {
+        return new ProducerRecord<>(
+                write.topic.name,
+                OptionalInt.of(write.partition),
+                OptionalLong.empty(),
+                write.key,
+                write.value,
+                List.of());
+    }
 
-private void runBraid() throws InterruptedException {
-world.log("uses Braid's client with " + codec);
-try (var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string()).compression(codec).build()) {
-keepWriting(write -> producer.send(recordOf(write), (stored, failure) -> onResult(write, failure, () -> stored.offset())));
-producer.flush();
-}
-}
+    private void runBraid() throws InterruptedException {
+        world.log("uses Braid's client with " + codec);
+        try (var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string())
+                .compression(codec)
+                .build()) {
+            keepWriting(write -> producer.send(
+                    recordOf(write), (stored, failure) -> onResult(write, failure, () -> stored.offset())));
+            producer.flush();
+        }
+    }
 
-private void runKafka() throws InterruptedException {
-world.log("uses Kafka's client with " + codec);
-var settings = cluster.clientSettings("bootstrap.servers", bootstrap, "compression.type", codec.name().toLowerCase(Locale.ROOT));
-var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-keepWriting(write -> {
-var record = new org.apache.kafka.clients.producer.ProducerRecord<>(write.topic.name, write.partition, write.key, write.value);
-var unused = producer.send(record, (stored, failure) -> onResult(write, failure, () -> stored.offset()));
-});
-producer.flush();
-}
+    private void runKafka() throws InterruptedException {
+        world.log("uses Kafka's client with " + codec);
+        var settings = cluster.clientSettings(
+                "bootstrap.servers", bootstrap, "compression.type", codec.name().toLowerCase(Locale.ROOT));
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        keepWriting(write -> {
+            var record = new org.apache.kafka.clients.producer.ProducerRecord<>(
+                    write.topic.name, write.partition, write.key, write.value);
+            var unused = producer.send(record, (stored, failure) -> onResult(write, failure, () -> stored.offset()));
+        });
+        producer.flush();
+    }
 
-private void keepWriting(Consumer<Write> send) throws InterruptedException {
-while (world.isWriting()) {
-for (long left = random.between(1, 8); left > 0; left--) { send.accept(cluster.ledger.newWrite(name, random)); }
-Thread.sleep(random.between(1, maxPauseMs));
-}
-}
+    private void keepWriting(Consumer<Write> send) throws InterruptedException {
+        while (world.isWriting()) {
+            for (long left = random.between(1, 8); left > 0; left--) {
+                send.accept(cluster.ledger.newWrite(name, random));
+            }
+            Thread.sleep(random.between(1, maxPauseMs));
+        }
+    }
 
-private void onResult(Write write, Throwable failure, LongSupplier offset) {
-world.check(failure == null, "every record is acknowledged", () -> write + ": " + failure);
-if (failure == null) { world.tally.count("records acknowledged"); cluster.ledger.onStored(write, offset.getAsLong()); }
-}
+    private void onResult(Write write, Throwable failure, LongSupplier offset) {
+        world.check(failure == null, "every record is acknowledged", () -> write + ": " + failure);
+        if (failure == null) {
+            world.tally.count("records acknowledged");
+            cluster.ledger.onStored(write, offset.getAsLong());
+        }
+    }
 
-void drain() throws Exception { world.await(name + " to finish", () -> !process.isAlive()); }
+    void drain() throws Exception {
+        world.await(name + " to finish", () -> !process.isAlive());
+    }
 }
