@@ -13,15 +13,15 @@ import java.nio.file.Path;
 public record LogVerification(Cluster cluster) implements Workload, LogVisitor {
     @Override
     public void verify() throws Exception {
-        if (cluster.world.has("disks")) {
-            return; // A node repairs a corrupt file only when it reads it.
-        }
-        Machine machine = cluster.world.random("log verification").pick(cluster.machines);
-        cluster.awaitServing();
+Machine machine = cluster.world.random("log verification").pick(cluster.machines);
+        if (machine.corrupted) {
+return; // A node repairs a corrupt file only when it reads it.
+}
+cluster.awaitServing();
         machine.stop();
-        for (Path shard : LogInspection.shardDirectories(machine.disk.mount().resolve("/data"))) {
-            LogInspection.inspect(shard, this);
-        }
+        Path root = machine.disk.mount();
+for (String directory : cluster.settings.get("log.dirs").split(",", -1)) {
+for (Path shard : LogInspection.shardDirectories(root.resolve(directory))) { LogInspection.inspect(shard, this); } }
     }
 
     @Override
