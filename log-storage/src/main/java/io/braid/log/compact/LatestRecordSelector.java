@@ -120,11 +120,14 @@ public final class LatestRecordSelector {
             try {
                 mapKeys(batch, dirtyOffset);
             } catch (DecompressionLimitException e) {
-                block(batch, e);
+                block(batch, e.getMessage());
                 mappedTo = before;
                 return false;
             }
-            if (full && !first) {
+            if (full) {
+                if (first) {
+                    block(batch, "the batch has too many keys; raise log.cleaner.dedupe.buffer.size");
+                }
                 // The keys already mapped from this batch stay in the map. That is safe: the pass leaves this batch in
                 // place, so its records survive and may supersede older ones.
                 mappedTo = before;
@@ -136,13 +139,13 @@ public final class LatestRecordSelector {
                 lastProducerId = BatchHeader.producerId(batch, at);
                 lastProducerOffset = endOffset - 1;
             }
-            return !full;
+            return true;
         });
         return endOffset;
     }
 
-    private void block(ByteBuffer batch, DecompressionLimitException limit) {
-        blocked = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + limit.getMessage();
+    private void block(ByteBuffer batch, String reason) {
+        blocked = "offset " + BatchHeader.baseOffset(batch, batch.position()) + ": " + reason;
     }
 
     private boolean isAborted(ByteBuffer batch) {
@@ -200,7 +203,7 @@ public final class LatestRecordSelector {
             try {
                 left = isAborted(batch) ? cleaner.withoutRecords(batch, false) : cleaner.clean(batch, false);
             } catch (DecompressionLimitException e) {
-                block(batch, e);
+                block(batch, e.getMessage());
                 interrupted = true;
                 return Optional.empty();
             }
@@ -283,6 +286,6 @@ public final class LatestRecordSelector {
 
     /** Returns whether the dirty section did not fit in the map, so that another pass is needed. */
     public boolean isPartial() {
-        return full && !interrupted;
+        return full && !isBlocked();
     }
 }

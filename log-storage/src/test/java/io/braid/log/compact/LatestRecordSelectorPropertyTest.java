@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -74,6 +76,31 @@ class LatestRecordSelectorPropertyTest {
         assertThat(counts.keySet()).isEqualTo(latest().keySet());
     }
 
+    @Example
+    void deletedKeyStaysDeletedIfOneBatchHasMoreKeysThanTheMap() throws IOException {
+        begin(0);
+        appendBatch(Keyed.record(nowMs, "k9", "old"));
+        pass(8);
+        appendBatch(IntStream.range(0, 10)
+                .mapToObj(i -> Keyed.record(nowMs, "k" + i, null))
+                .toArray(SimpleRecord[]::new));
+        pass(8);
+        for (int round = 0; round < 2; round++) {
+            nowMs += DELETE_RETENTION;
+            pass(1000);
+        }
+        forEachRecord(record -> assertThat(record.hasValue()).isFalse());
+    }
+
+    private void appendBatch(SimpleRecord... records) {
+        batches.add(Keyed.batch(codec(), nextOffset, 0, records));
+        for (SimpleRecord record : records) {
+            all.put(
+                    nextOffset++,
+                    Keyed.text(record.key()) + "=" + (record.value() == null ? null : Keyed.text(record.value())));
+        }
+    }
+
     private void begin(long seed) {
         random = new Random(seed);
         batches = new ArrayList<>();
@@ -126,7 +153,8 @@ class LatestRecordSelectorPropertyTest {
                 BufferSupplier.NO_CACHING);
         long from = Math.max(dirtyOffset, logStart);
         long end = pass.map(from, nextOffset);
-        assertThat(pass.isPartial() || end == nextOffset || from >= nextOffset).isTrue();
+        assertThat(pass.isPartial() || pass.isBlocked() || end == nextOffset || from >= nextOffset)
+                .isTrue();
         List<ByteBuffer> created = new ArrayList<>();
         pass.select(nowMs, DELETE_RETENTION);
         List<ByteBuffer> old = batches;

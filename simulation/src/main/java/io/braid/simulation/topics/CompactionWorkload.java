@@ -29,6 +29,7 @@ public final class CompactionWorkload implements Workload {
     private final Cluster cluster;
     private final TopicClient client;
     private final SeededRandom variants;
+    private final boolean smallKeyMap;
     private TopicHistory table;
     private TopicWriter writer;
 
@@ -36,7 +37,8 @@ public final class CompactionWorkload implements Workload {
         this.cluster = cluster;
         client = new TopicClient(cluster);
         variants = cluster.world.random("compaction");
-        if (variants.oneIn(3)) {
+        smallKeyMap = variants.oneIn(3);
+        if (smallKeyMap) {
             // The key map is too small for a partition's keys, so a pass ends early.
             Probes.skip("io.braid.log.compact.CompactionLimits.mapBytes", 0L);
         }
@@ -92,7 +94,8 @@ public final class CompactionWorkload implements Workload {
             cluster.world.check(
                     writer.isTombstone(write) || !isReplaced(write), "a deleted key stays deleted", write::toString);
         }
-        if (variants.oneIn(3)) {
+        // Compaction stops before a batch whose keys alone exceed the map.
+        if (variants.oneIn(3) && !smallKeyMap) {
             // As in Kafka, the last tombstones stay until their partition has new records.
             client.awaitReads(() -> client.readChecked(table).stream()
                     .filter(this::isReplaced)

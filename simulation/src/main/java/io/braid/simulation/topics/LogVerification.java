@@ -13,15 +13,18 @@ import java.nio.file.Path;
 public record LogVerification(Cluster cluster) implements Workload, LogVisitor {
     @Override
     public void verify() throws Exception {
-Machine machine = cluster.world.random("log verification").pick(cluster.machines);
+        Machine machine = cluster.world.random("log verification").pick(cluster.machines);
         if (machine.corrupted) {
-return; // A node repairs a corrupt file only when it reads it.
-}
-cluster.awaitServing();
+            return; // A node repairs a corrupt file only when it reads it.
+        }
+        cluster.awaitServing();
         machine.stop();
         Path root = machine.disk.mount();
-for (String directory : cluster.settings.get("log.dirs").split(",", -1)) {
-for (Path shard : LogInspection.shardDirectories(root.resolve(directory))) { LogInspection.inspect(shard, this); } }
+        for (String directory : cluster.settings.get("log.dirs").split(",", -1)) {
+            for (Path shard : LogInspection.shardDirectories(root.resolve(directory))) {
+                LogInspection.inspect(shard, this);
+            }
+        }
     }
 
     @Override
