@@ -16,6 +16,7 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.disk.SimDisk;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.topics.TopicClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,9 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 
 /** Archives all topics in a faulty store, with a local retention so short that late readers depend on that store. */
 public final class ArchiveWorkload implements Workload {
@@ -41,6 +39,7 @@ public final class ArchiveWorkload implements Workload {
     private final Accidents accidents;
     private final TrimmedTopic trimmed;
     private final BackupOperator operator;
+    private final List<String> orphans = new ArrayList<>();
     private SimProcess producer;
 
     public ArchiveWorkload(Cluster cluster) {
@@ -62,12 +61,12 @@ public final class ArchiveWorkload implements Workload {
         accidents = new Accidents(world, bucket, archives, points);
         trimmed = new TrimmedTopic(cluster);
         operator = new BackupOperator(cluster, bucket, points, this::topics);
-        // An idle leader sweeps only every few hours. The end of a run skips that time.
+        // An idle leader sweeps only every few hours. The final wait for orphans skips that time.
         ArchiveOracle.probe(
                 cluster,
                 "io.braid.log.archive.Sweeper.isDue",
                 call -> (Boolean) call.proceed()
-                        || (!world.isWriting()
+                        || (!orphans.isEmpty()
                                 && Probes.read(call.self(), "monotonicMs", LongSupplier.class)
                                                         .getAsLong()
                                                 - Probes.read(call.self(), "sweptMs", Long.class)
@@ -118,16 +117,8 @@ public final class ArchiveWorkload implements Workload {
     }
 
     private void changeLocalRetention(SeededRandom choices) throws InterruptedException {
-        ConfigEntry entry = new ConfigEntry(
-                choices.pick(List.of("local.retention.ms", "local.retention.bytes")),
-                choices.pick(List.of("-2", "0", "5000", "100000")));
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, choices.pick(topics()).name);
-        world.succeeds(
-                topic.name() + " " + entry.name() + "=" + entry.value(),
-                cluster.admin()
-                        .incrementalAlterConfigs(
-                                Map.of(topic, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
-                        .all());
+        String key = choices.pick(List.of("local.retention.ms", "local.retention.bytes"));
+        new TopicClient(cluster).set(choices.pick(topics()).name, key, choices.pick(List.of(-2, 0, 5_000, 100_000)));
     }
 
     private Optional<StorageStatus> status(StorageAction action, SeededRandom choices) throws InterruptedException {
@@ -147,7 +138,7 @@ public final class ArchiveWorkload implements Workload {
 
     @Override
     public void verify() throws Exception {
-        List<String> orphans = new ArrayList<>(archives.orphans());
+        orphans.addAll(archives.orphans());
         accidents.awaitRepairs();
         operator.verifyRestores(random);
         awaitArchived();

@@ -10,7 +10,6 @@ import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
-import io.braid.protocol.network.ProtocolClient;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.archive.PointOracle.Point;
 import io.braid.simulation.cluster.Cluster;
@@ -18,9 +17,7 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.braid.simulation.topics.TopicClient;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -53,13 +50,10 @@ final class BackupOperator {
     /** Sends a request to a random broker, and returns the response if it succeeded. */
     <T extends OperatorResponse> Optional<T> send(ApiMessage request, Class<T> type, SeededRandom random)
             throws InterruptedException {
-        EventLoopGroup loop = SimProcess.current()
-                .local("backup loop", () -> new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()));
         String name = OperatorApis.CATALOG.api(request.apiKey()).orElseThrow().name();
-        try (ProtocolClient client = ProtocolClient.connect(
-                        random.pick(cluster.machines).host.ip(), 9092, OperatorApis.CATALOG, loop)
-                .get()) {
-            T response = type.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(8))
+        try {
+            T response = type.cast(TopicClient.sender(random.pick(cluster.machines))
+                    .exchange(request, 0)
                     .get());
             world.log(name + ": " + response.error() + " " + response.message());
             return response.error() == Errors.NONE ? Optional.of(response) : Optional.empty();

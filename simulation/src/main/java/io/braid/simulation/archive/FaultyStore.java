@@ -107,7 +107,7 @@ final class FaultyStore implements ObjectStore {
     }
 
     private void trace(String change, String key) {
-        if (!key.contains("/claims/")) {
+        if (!key.contains("/writers/")) {
             cluster.world.log(change + key);
         }
     }

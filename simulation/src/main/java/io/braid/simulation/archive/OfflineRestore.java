@@ -44,7 +44,8 @@ final class OfflineRestore {
         boolean partial = random.oneIn(2);
         for (String key : point.keys) {
             // Without a snapshot, the outcomes of transactions are lost too.
-            boolean optional = key.contains("/shards/") || (key.contains("/shard-") && !world.has("transactions"));
+            boolean optional = key.contains("/shards/")
+                    || (key.contains("/shard-") && !world.has("transactions") && !world.has("offsets"));
             if (partial && optional && random.oneIn(4)) {
                 copy.damage(key, random);
             }

@@ -9,13 +9,11 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
+import io.braid.simulation.topics.TopicClient;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
 /** A topic with large batches that an operator deletes in part, so that objects span several blocks and need rewrites. */
@@ -32,10 +30,7 @@ final class TrimmedTopic {
 
     /** Creates the topic, and returns its producer. */
     SimProcess start() throws Exception {
-        cluster.admin()
-                .createTopics(List.of(new NewTopic(history.name, Optional.of(history.partitions), Optional.empty())))
-                .all()
-                .get();
+        new TopicClient(cluster).create(history.name, history.partitions, Map.of());
         return world.spawn("archive-producer", () -> {
             SeededRandom random = world.random(history.name);
             try (Producer<String, String> producer = Producer.builder(
@@ -69,11 +64,6 @@ final class TrimmedTopic {
         long end = history.stored(partition).size();
         long offset = random.between(end / 2, end);
         history.allowDeletion(write -> write.partition == partition && write.offset() < offset);
-        world.succeeds(
-                "trimming partition " + partition + " to " + offset,
-                cluster.admin()
-                        .deleteRecords(Map.of(
-                                new TopicPartition(history.name, partition), RecordsToDelete.beforeOffset(offset)))
-                        .all());
+        new TopicClient(cluster).deleteRecords(new TopicPartition(history.name, partition), offset);
     }
 }

@@ -57,7 +57,7 @@ public record TopicClient(Cluster cluster) {
     }
 
     /** Tries to change a setting of a topic, or of a rule if the name ends with an asterisk. */
-    boolean set(String name, String key, Object value) throws InterruptedException {
+    public boolean set(String name, String key, Object value) throws InterruptedException {
         return set(new ConfigResource(ConfigResource.Type.TOPIC, name), key, value);
     }
 
@@ -70,7 +70,7 @@ public record TopicClient(Cluster cluster) {
                         .all());
     }
 
-    boolean deleteRecords(TopicPartition partition, long below) throws InterruptedException {
+    public boolean deleteRecords(TopicPartition partition, long below) throws InterruptedException {
         return cluster.world.succeeds(
                 "delete " + partition + " below " + below,
                 cluster.admin()
@@ -151,7 +151,7 @@ public record TopicClient(Cluster cluster) {
                 command.toString(), sender(random.pick(cluster.machines)).exchange(new SubmitCommandRequest(bytes), 0));
     }
 
-    private static RequestSender sender(Machine broker) {
+    public static RequestSender sender(Machine broker) {
         SimProcess process = SimProcess.current();
         EventLoopGroup loops =
                 process.local("topic-requests", () -> process.runtime().eventLoops("topic-requests", 1));
