@@ -7,10 +7,13 @@ import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Reader;
+import io.braid.simulation.ledger.TopicHistory;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 
 /** A consumer group that must receive every record while its members join, leave, stall and die. */
@@ -91,7 +94,18 @@ public final class GroupWorkload implements Workload {
                     operator.describe();
                     operator.page();
                 }),
+                new Action("grow a subscribed topic", 10, random -> grow(random.pick(cluster.ledger.shared()))),
                 new Action("reset a group", 4, this::reset));
+    }
+
+    private void grow(TopicHistory topic) throws InterruptedException {
+        int count = topic.partitions + 1;
+        var request = Map.of(topic.name, NewPartitions.increaseTo(count));
+        if (world.succeeds(
+                "growing " + topic.name,
+                cluster.admin().createPartitions(request).all())) {
+            topic.partitions = Math.max(topic.partitions, count);
+        }
     }
 
     private void reset(SeededRandom random) throws Exception {

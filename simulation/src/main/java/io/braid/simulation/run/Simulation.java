@@ -49,6 +49,11 @@ final class Simulation {
         Probes.skip("org.apache.ratis.metrics.impl.MetricRegistriesImpl.addReporterRegistration", null);
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.registerAppInfo", null);
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.unregisterAppInfo", null);
+        // Kafka's admin client repeats this lookup without backoff while a coordinator is unavailable.
+        Probes.around("org.apache.kafka.clients.admin.internals.CoordinatorStrategy.handleResponse", call -> {
+            Thread.sleep(50);
+            return call.proceed();
+        });
         Violation violation = world.kernel.run(world.newProcess("operator"), this::phases);
         return new Outcome(
                 plan.seed(),
