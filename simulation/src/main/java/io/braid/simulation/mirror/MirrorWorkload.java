@@ -55,7 +55,7 @@ public final class MirrorWorkload implements Workload {
         this.source = source;
         world = source.world;
         random = world.random("mirroring");
-        standby = new Cluster(world, "standby", random.oneIn(4) ? 3 : 1);
+        standby = new Cluster(world, "standby", random.oneIn(8) ? 3 : 1);
         standby.set("mirror.promotion.quiet.ms=" + random.pick(List.of(0, 1_500)));
         kind = random.oneIn(3) ? SourceKind.BRAID : random.pick(List.of(SourceKind.values()));
         kind.presentTo(standby);
