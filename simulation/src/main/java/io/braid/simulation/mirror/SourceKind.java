@@ -15,6 +15,11 @@ enum SourceKind {
     private static final short OLD_FETCH_VERSION = 11;
 
     void presentTo(Cluster standby) {
+        // Kafka returns a batch if it has one. The disguised source may return none, which then proves no gap.
+        Probes.around("io.braid.broker.mirror.fetch.PartitionFetcher.onQuiet", call -> {
+            call.arguments()[1] = false;
+            return call.proceed();
+        });
         Probes.around(
                 "io.braid.protocol.BraidIdentity.isBraid",
                 call -> this != BRAID && standby.caller().isPresent() ? false : call.proceed());
