@@ -12,6 +12,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.EpochEnd;
 import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import io.braid.protocol.records.FetchedRecords;
@@ -223,6 +224,15 @@ class CompactionTest extends CompactedLog {
         assertThat(view(0).endOfEpoch(4)).isEqualTo(new EpochEnd(4, 4));
         assertThat(view(0).endOfEpoch(5)).isEqualTo(new EpochEnd(4, 4));
         assertThat(view(0).endOfEpoch(6)).isEqualTo(new EpochEnd(6, 6));
+    }
+
+    @Test
+    void searchForARemovedBatchDoesNotRuleOutADuplicate() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            append(0, Keyed.idempotent(i, 5, (short) 1, i, record("a", "v" + i)));
+        }
+        compact();
+        assertThat(view(0).findBatch(5, (short) 1, 1, 1, 2)).hasValue(PartitionView.GAVE_UP);
     }
 
     @Test

@@ -393,7 +393,7 @@ public final class PartitionView implements ReadableRecords {
      * a new leader while the old one has not responded, and would otherwise retry the older batch until it times out.
      *
      * @param newestOffset the last offset of the producer's newest batch
-     * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search limit was reached
+     * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search reached its limit or a gap
      *     within the last {@value #PRODUCER_BATCHES} batches
      */
     public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
@@ -414,11 +414,15 @@ public final class PartitionView implements ReadableRecords {
             throws IOException {
         long before = Math.min(nextOffset, newestOffset + 1);
         int own = 0;
+        boolean compacted = false;
         for (int i = 0; before > from; i++) {
             if (i == SEARCHED_BATCHES) {
                 return own < PRODUCER_BATCHES ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
             }
             Optional<BatchLocation> batch = index.floor(before - 1);
+            // Compaction leaves a gap in the offsets, which may have held the batch.
+            compacted |=
+                    own < PRODUCER_BATCHES && (batch.isEmpty() || batch.get().lastOffset() < before - 1);
             if (batch.isEmpty()) {
                 break;
             }
@@ -437,7 +441,7 @@ public final class PartitionView implements ReadableRecords {
                 }
             }
         }
-        return OptionalLong.empty();
+        return compacted ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
     }
 
     private Optional<OffsetAndTimestamp> firstAtOrAfter(BatchLocation at, long timestampMs, long from, long end)
