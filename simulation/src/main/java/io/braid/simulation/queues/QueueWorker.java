@@ -118,6 +118,22 @@ final class QueueWorker {
             settings.put("fetch.max.bytes", random.pick(List.of(10_000, 1 << 20)));
             settings.put("fetch.min.bytes", random.pick(List.of(1, 1, 1_000)));
         }
+        while (!closing) {
+            try {
+                consume(settings);
+            } catch (IllegalStateException e) {
+                // After a renewal, Kafka's consumer can demand the acknowledgment of a record that the last poll did
+                // not return.
+                world.check(
+                        String.valueOf(e.getMessage()).startsWith("All records must be acknowledged"),
+                        "nothing throws",
+                        e::toString);
+                world.tally.count("share consumers replaced");
+            }
+        }
+    }
+
+    private void consume(Map<String, Object> settings) throws InterruptedException {
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(group.subscription);
             while (!closing) {
