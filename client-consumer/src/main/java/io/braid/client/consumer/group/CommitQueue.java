@@ -145,11 +145,15 @@ final class CommitQueue {
         if (open.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        long nextNs = open.stream().mapToLong(commit -> commit.deadlineNs).min().orElseThrow();
+        long nextNs = nextExpiryNs();
         if (inFlight.isEmpty() && !waiting.isEmpty()) {
             nextNs = Math.min(nextNs, paused ? notBeforeNs : nowNs);
         }
         return nextNs;
+    }
+
+    long nextExpiryNs() {
+        return open.stream().mapToLong(commit -> commit.deadlineNs).min().orElse(Long.MAX_VALUE);
     }
 
     /** Fails the commits whose deadline has passed. */

@@ -399,7 +399,10 @@ public final class GroupMember {
     }
 
     private void scheduleNext(long nowNs) {
-        long nextNs = Math.min(offsets.nextNs(nowNs), topics.nextNs());
+        long nextNs = offsets.nextNs(nowNs);
+        if (wantsMember() && coordinator.connected(false)) {
+            nextNs = Math.min(nextNs, topics.nextNs());
+        }
         if (wantsMember() || offsets.busy()) {
             nextNs = Math.min(nextNs, coordinator.nextNs());
         }

@@ -156,12 +156,14 @@ final class GroupOffsets {
         return !waiting.isEmpty() || !queries.isEmpty();
     }
 
+    /** Returns the time of the next expiry or, while the coordinator is connected, of an earlier send. */
     long nextNs(long nowNs) {
-        long nextNs = commits.nextNs(nowNs);
+        boolean connected = coordinator.connected(false);
+        long nextNs = connected ? commits.nextNs(nowNs) : commits.nextExpiryNs();
         for (Query query : queries) {
             nextNs = Math.min(nextNs, query.query().deadlineNs);
         }
-        boolean asks = !querying && !queries.isEmpty() && queriesPaused;
+        boolean asks = connected && !querying && !queries.isEmpty() && queriesPaused;
         return asks ? Math.min(nextNs, queriesNotBeforeNs) : nextNs;
     }
 
