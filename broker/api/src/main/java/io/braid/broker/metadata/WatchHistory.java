@@ -48,7 +48,7 @@ public final class WatchHistory {
      */
     public record State(ClusterImage image, Optional<Difference> difference) {}
 
-    private record Change(long version, Difference difference) {}
+    private record Change(long previousVersion, long version, Difference difference) {}
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private int entries;
@@ -79,7 +79,7 @@ public final class WatchHistory {
             from = difference.entries() > MAX_ENTRIES ? after.version() : before.version();
         }
         if (difference.entries() <= MAX_ENTRIES) {
-            changes.addLast(new Change(after.version(), difference));
+            changes.addLast(new Change(before.version(), after.version(), difference));
             entries += difference.entries();
             nameBytes += difference.nameBytes();
         }
@@ -117,6 +117,12 @@ public final class WatchHistory {
                 break;
             }
             newer.add(change.difference());
+            if (change.previousVersion() < afterVersion) {
+                // The client has a version that this node skipped, in which any broker may have been fenced.
+                Set<Integer> brokers = new HashSet<>();
+                newest.orElseThrow().brokers().forEach(broker -> brokers.add(broker.id()));
+                newer.add(new Difference(ShardIds.NONE, Set.of(), brokers));
+            }
         }
         return Optional.of(newer.size() == 1 ? newer.get(0) : merge(newer));
     }

@@ -271,4 +271,20 @@ class WatchHandlerTest {
                 .extracting(MetadataWatchResponse.Topic::name)
                 .containsExactly("mine");
     }
+
+    @Test
+    void brokerThatWasFencedOnlyInSkippedVersionIsReported() throws Exception {
+        ClusterImage before = fixture.image();
+        long epoch = before.broker(Fixture.NODE).orElseThrow().epoch();
+        fixture.controller.apply(new Command.FenceBroker(Fixture.NODE, epoch));
+        long skipped = fixture.image().version();
+        fixture.controller.apply(new Command.UnfenceBroker(Fixture.NODE, epoch));
+        listener.onImage(before, fixture.image());
+
+        MetadataWatchResponse response = get(watch(skipped, 0, List.of(), List.of()));
+
+        assertThat(response.brokers())
+                .extracting(MetadataWatchResponse.Broker::id)
+                .containsExactly(Fixture.NODE);
+    }
 }
