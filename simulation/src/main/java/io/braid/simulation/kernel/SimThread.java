@@ -16,6 +16,9 @@ public final class SimThread extends Hooks {
     private static final long LONGEST_TIMEOUT_NS = TimeUnit.DAYS.toNanos(30);
     /** After this many clock readings in one turn, the thread is assumed to spin until a deadline. */
     private static final int SPIN_READINGS = 20_000;
+/** The limit outside Braid's threads, because Kafka's consumers spin often. */
+private static final int CLIENT_SPIN_READINGS = 500;
+private static final long SPIN_PAUSE_NS = 10_000_000;
 
     final SimProcess process;
     /** The monitors that this thread holds, once per entry. */
@@ -26,7 +29,7 @@ public final class SimThread extends Hooks {
      */
     final Deque<RandomGenerator> initializers = new ArrayDeque<>();
 
-    private final Kernel kernel;
+    private final Kernel kernel; private final int spinReadings;
     private final List<SimThread> joiners = new ArrayList<>();
     private volatile boolean resumed;
     private RandomGenerator random;
@@ -41,7 +44,7 @@ public final class SimThread extends Hooks {
     private SimThread(Thread thread, SimProcess process) {
         super(thread);
         this.process = process;
-        this.kernel = process.kernel;
+        this.kernel = process.kernel; spinReadings = thread.getName().startsWith("braid-") ? SPIN_READINGS : CLIENT_SPIN_READINGS;
     }
 
     /** Returns the calling thread, or null outside the simulation. */
@@ -215,8 +218,7 @@ public final class SimThread extends Hooks {
     }
 
     private boolean readsClock() {
-        if (initializers.isEmpty() && ++readings > SPIN_READINGS) {
-            block(1_000_000);
+        if (initializers.isEmpty() && ++readings > spinReadings) { block(SPIN_PAUSE_NS);
         }
         return initializers.isEmpty();
     }

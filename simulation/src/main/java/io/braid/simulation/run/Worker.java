@@ -1,9 +1,12 @@
 package io.braid.simulation.run;
 
+import com.github.luben.zstd.Zstd;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
+import net.jpountz.lz4.LZ4Factory;
+import org.xerial.snappy.Snappy;
 
 /** The main class of a simulation JVM. It reads plans from its parent, and responds with trace lines and outcomes. */
 public final class Worker {
@@ -13,6 +16,10 @@ public final class Worker {
         ObjectOutputStream out = new ObjectOutputStream(System.out);
         out.flush();
         System.setOut(System.err);
+        // Each codec draws a random name for its native library, which must not consume a run's random numbers.
+        Snappy.getNativeLibraryVersion();
+        Zstd.defaultCompressionLevel();
+        LZ4Factory.fastestInstance();
         ProcessHandle.current().parent().ifPresent(parent -> {
             var unusedExit = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         });
