@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,8 @@ public final class ProcessStatics {
             SAME,
             "io/braid/client/network/LoginExchange.HASHING",
             "hashing",
+            "org/apache/kafka/common/record/internal/CompressionRatioEstimator.COMPRESSION_RATIO",
+            SAME,
             "io/braid/client/producer/CompressionPool.POOL",
             "create",
             "io/braid/log/index/FenceCache.SHARED",
@@ -73,6 +76,8 @@ public final class ProcessStatics {
             return new Semaphore(budget.availablePermits(), budget.isFair());
         } else if (initial instanceof NodeRuntime) {
             return SimProcess.current().runtime();
+        } else if (initial instanceof ConcurrentHashMap<?, ?>) {
+            return new ConcurrentHashMap<>();
         } else if (initial instanceof Random) {
             return new Random(Calls.seed());
         }

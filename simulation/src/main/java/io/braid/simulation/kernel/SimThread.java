@@ -16,9 +16,10 @@ public final class SimThread extends Hooks {
     private static final long LONGEST_TIMEOUT_NS = TimeUnit.DAYS.toNanos(30);
     /** After this many clock readings in one turn, the thread is assumed to spin until a deadline. */
     private static final int SPIN_READINGS = 20_000;
-/** The limit outside Braid's threads, because Kafka's consumers spin often. */
-private static final int CLIENT_SPIN_READINGS = 500;
-private static final long SPIN_PAUSE_NS = 10_000_000;
+    /** The limit outside Braid's threads, because Kafka's consumers spin often. */
+    private static final int CLIENT_SPIN_READINGS = 500;
+
+    private static final long SPIN_PAUSE_NS = 10_000_000;
 
     final SimProcess process;
     /** The monitors that this thread holds, once per entry. */
@@ -29,7 +30,8 @@ private static final long SPIN_PAUSE_NS = 10_000_000;
      */
     final Deque<RandomGenerator> initializers = new ArrayDeque<>();
 
-    private final Kernel kernel; private final int spinReadings;
+    private final Kernel kernel;
+    private final int spinReadings;
     private final List<SimThread> joiners = new ArrayList<>();
     private volatile boolean resumed;
     private RandomGenerator random;
@@ -44,7 +46,8 @@ private static final long SPIN_PAUSE_NS = 10_000_000;
     private SimThread(Thread thread, SimProcess process) {
         super(thread);
         this.process = process;
-        this.kernel = process.kernel; spinReadings = thread.getName().startsWith("braid-") ? SPIN_READINGS : CLIENT_SPIN_READINGS;
+        this.kernel = process.kernel;
+        spinReadings = thread.getName().startsWith("braid-") ? SPIN_READINGS : CLIENT_SPIN_READINGS;
     }
 
     /** Returns the calling thread, or null outside the simulation. */
@@ -218,7 +221,8 @@ private static final long SPIN_PAUSE_NS = 10_000_000;
     }
 
     private boolean readsClock() {
-        if (initializers.isEmpty() && ++readings > spinReadings) { block(SPIN_PAUSE_NS);
+        if (initializers.isEmpty() && ++readings > spinReadings) {
+            block(SPIN_PAUSE_NS);
         }
         return initializers.isEmpty();
     }

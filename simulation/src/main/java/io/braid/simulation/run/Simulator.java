@@ -24,7 +24,7 @@ import java.util.jar.Manifest;
 /** Runs plans one at a time in a child JVM with the agent. Used by one thread. */
 public final class Simulator implements AutoCloseable {
     /** Killed processes leak their pooled buffers, so a new JVM takes over after this many runs. */
-    private static final int RUNS_PER_JVM = 200;
+    private static final int RUNS_PER_JVM = 50;
 
     private static final List<String> OPTIONS = List.of(
             "-ea:io.braid...",
@@ -55,10 +55,20 @@ public final class Simulator implements AutoCloseable {
             "-Dio.netty.allocator.normalCacheSize=0",
             "-Dio.netty.recycler.maxCapacityPerThread=0");
 
+    private final List<String> options;
     private Process worker;
     private ObjectOutputStream requests;
     private ObjectInputStream responses;
     private int runs;
+
+    public Simulator(String... jvmOptions) {
+        options = List.of(jvmOptions);
+    }
+
+    /** Returns a simulator without the optimizing compiler, which would compete with a few runs for the processors. */
+    static Simulator forFewRuns() {
+        return new Simulator("-XX:TieredStopAtLevel=1");
+    }
 
     public Outcome run(Plan plan) {
         return run(plan, null);
@@ -100,6 +110,7 @@ public final class Simulator implements AutoCloseable {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(OPTIONS);
+        command.addAll(options);
         // Other agents, such as JaCoCo, must see the classes first.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*"))

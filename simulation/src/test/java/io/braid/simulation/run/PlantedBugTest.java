@@ -21,8 +21,12 @@ class PlantedBugTest {
         bugs.remove(Bug.NONE);
         Queue<String> missed = new ConcurrentLinkedQueue<>();
         IntStream.range(0, JVMS).parallel().forEach(jvm -> {
-            try (Simulator simulator = new Simulator()) {
-                for (Bug bug; (bug = bugs.poll()) != null; ) { if (!isCaught(simulator, bug)) { missed.add(bug.name()); } }
+            try (Simulator simulator = Simulator.forFewRuns()) {
+                for (Bug bug; (bug = bugs.poll()) != null; ) {
+                    if (!isCaught(simulator, bug)) {
+                        missed.add(bug.name());
+                    }
+                }
             }
         });
         assertThat(missed).isEmpty();
@@ -32,9 +36,12 @@ class PlantedBugTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             Outcome outcome = simulator.run(Plan.of(seed, bug.features(), bug.name()));
             if (outcome.violation() != null) {
-                System.out.println(bug.name() + ", seed " + seed + ": " + outcome.violation().getMessage());
+                System.out.println(bug.name() + ", seed " + seed + ": "
+                        + outcome.violation().getMessage());
                 // An outdated probe fails with an exception, which proves nothing about the oracles.
-                if (outcome.simulatedMs() > 0 && outcome.violation().getCause() == null) { return true; }
+                if (outcome.simulatedMs() > 0 && outcome.violation().getCause() == null) {
+                    return true;
+                }
             }
         }
         return false;

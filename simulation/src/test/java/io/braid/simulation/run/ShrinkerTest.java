@@ -17,7 +17,9 @@ class ShrinkerTest {
         runs++;
         Map<Integer, String> actions = new TreeMap<>();
         for (int ms = 1000; ms < plan.steps() * Plan.STEP_MS; ms += 1000) {
-            if (plan.only() == null || plan.only().contains(ms)) { actions.put(ms, "action"); }
+            if (plan.only() == null || plan.only().contains(ms)) {
+                actions.put(ms, "action");
+            }
         }
         boolean fails = actions.containsKey(11_000) && plan.features().contains(Feature.MOVES);
         Violation violation = fails ? new Violation(actions.containsKey(3_000) ? "no loss" : "liveness", "") : null;
@@ -32,7 +34,8 @@ class ShrinkerTest {
 
     @Test
     void stopsAfterItsRuns() {
-        assertThat(Shrinker.shrink(this::run, PLAN, run(PLAN), 3).violation().invariant()).isEqualTo("no loss");
+        assertThat(Shrinker.shrink(this::run, PLAN, run(PLAN), 3).violation().invariant())
+                .isEqualTo("no loss");
         assertThat(runs).isEqualTo(4);
     }
 }

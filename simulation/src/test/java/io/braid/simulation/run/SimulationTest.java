@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
+    private static final int STEPS = 2_000;
     private static final long FIRST = Long.getLong("simulation.first", 0);
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 2);
 
@@ -17,21 +18,25 @@ class SimulationTest {
     void invariantsHoldAndASeedGivesTheSameTraceInAnotherJvm() {
         long last = FIRST + SEEDS - 1;
         CompletableFuture<List<String>> fresh = CompletableFuture.supplyAsync(() -> {
-            try (Simulator simulator = new Simulator()) {
+            try (Simulator simulator = Simulator.forFewRuns()) {
                 List<String> trace = passingTrace(simulator, last, "all");
-                for (long seed = FIRST; seed <= last; seed++) { passingTrace(simulator, seed, "some"); }
+                for (long seed = FIRST; seed <= last; seed++) {
+                    passingTrace(simulator, seed, "some");
+                }
                 return trace;
             }
         });
-        try (Simulator simulator = new Simulator()) {
-            for (long seed = FIRST; seed < last; seed++) { passingTrace(simulator, seed, "all"); }
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            for (long seed = FIRST; seed < last; seed++) {
+                passingTrace(simulator, seed, "all");
+            }
             assertThat(passingTrace(simulator, last, "all")).containsExactlyElementsOf(fresh.join());
         }
     }
 
     private static List<String> passingTrace(Simulator simulator, long seed, String features) {
         List<String> trace = new ArrayList<>();
-        Outcome outcome = simulator.run(Plan.of(seed, features, "none"), trace::add);
+        Outcome outcome = simulator.run(Plan.of(seed, features, "none").withSteps(STEPS), trace::add);
         assertThat(outcome.violation()).as(outcome.describe()).isNull();
         assertThat(outcome.tally()).containsKey("records acknowledged");
         assertThat(outcome.actions()).isNotEmpty();
