@@ -17,29 +17,18 @@ public final class ProcessStatics {
     private static final String CONSTRUCTOR = "<init>";
 
     /** The method that creates each field's value. That of a SHARED cache takes a size. */
-    private static final Map<String, String> FACTORIES = Map.of(
-            "io/netty/util/concurrent/GlobalEventExecutor.INSTANCE",
-            CONSTRUCTOR,
-            "io/netty/util/concurrent/DefaultThreadFactory.poolId",
-            SAME,
-            "io/netty/channel/DefaultChannelId.nextSequence",
-            SAME,
-            "io/braid/client/network/EventLoops.sharedGroup",
-            SAME,
-            "io/braid/client/network/EventLoops.sharedUsers",
-            SAME,
-            "io/braid/client/network/LoginExchange.HASHING",
-            "hashing",
-            "org/apache/kafka/common/record/internal/CompressionRatioEstimator.COMPRESSION_RATIO",
-            SAME,
-            "io/braid/client/producer/CompressionPool.POOL",
-            "create",
-            "io/braid/log/index/FenceCache.SHARED",
-            CONSTRUCTOR,
-            "io/braid/log/read/SortedWindows.SHARED",
-            "ofHeap",
-            "io/braid/protocol/runtime/NodeRuntime.SYSTEM",
-            SAME);
+    private static final Map<String, String> FACTORIES = Map.ofEntries(
+            Map.entry("io/netty/util/concurrent/GlobalEventExecutor.INSTANCE", CONSTRUCTOR),
+            Map.entry("io/netty/util/concurrent/DefaultThreadFactory.poolId", SAME),
+            Map.entry("io/netty/channel/DefaultChannelId.nextSequence", SAME),
+            Map.entry("io/braid/client/network/EventLoops.sharedGroup", SAME),
+            Map.entry("io/braid/client/network/EventLoops.sharedUsers", SAME),
+            Map.entry("io/braid/client/network/LoginExchange.HASHING", "hashing"),
+            Map.entry("org/apache/kafka/common/record/internal/CompressionRatioEstimator.COMPRESSION_RATIO", SAME),
+            Map.entry("io/braid/client/producer/CompressionPool.POOL", "create"),
+            Map.entry("io/braid/log/index/FenceCache.SHARED", CONSTRUCTOR),
+            Map.entry("io/braid/log/read/SortedWindows.SHARED", "ofHeap"),
+            Map.entry("io/braid/protocol/runtime/NodeRuntime.SYSTEM", SAME));
 
     private static final Set<String> COPIED_TYPES = Set.of(
             "Ljava/util/concurrent/atomic/AtomicInteger;",
