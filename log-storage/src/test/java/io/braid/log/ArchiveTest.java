@@ -13,6 +13,7 @@ import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -396,5 +397,25 @@ class ArchiveTest {
         shard.settle();
         assertThat(follower.status().pendingBytes()).isZero();
         records.checkAll();
+    }
+
+    @Test
+    void aFailedDownloadIsNotReportedAfterTheLastObjectIsDeleted() throws IOException {
+        write(TIERED, 5);
+        shard.settle(1000);
+        shard.settle(1000);
+        shard.store.inject((operation, key) ->
+                operation == StoreOperation.GET && key.endsWith(".segment") ? Fault.DOWN : Fault.NONE);
+        shard.settle();
+        assertThat(follower.log().archive().isCurrent()).isTrue();
+        assertThat(follower.status().failure()).isNotNull();
+
+        records.deleteTopic(TIERED);
+        shard.settle(0); // within the backoff
+        assertThat(follower.status().objects()).isZero();
+        shard.store.inject(Fault.NONE);
+        shard.settle();
+        assertThat(follower.status().failure()).isNull();
+        assertThat(shard.leader.status().failure()).isNull();
     }
 }

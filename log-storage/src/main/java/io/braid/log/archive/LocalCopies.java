@@ -51,7 +51,8 @@ final class LocalCopies extends ArchiveJob {
 
     @Override
     boolean isDue(long nowMs) {
-        return due && !replica.catalog().entries().isEmpty();
+        // Only a successful run clears a failure, even if the last object has been deleted since.
+        return due && (!replica.catalog().entries().isEmpty() || failure() != null);
     }
 
     @Override
