@@ -543,7 +543,9 @@ public final class SharedLog implements AutoCloseable {
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
-        checkpoints.start(recovered.replayedBytes());
+        checkpoints.start(
+                recovered.replayedBytes(),
+                lost.filter(range -> range.toLsn() > range.fromLsn()).isPresent());
         maintenance.start(recovered.manifest());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();

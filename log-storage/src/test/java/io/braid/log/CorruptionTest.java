@@ -8,6 +8,7 @@ import io.braid.log.config.RewriteConfig;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.LogPosition;
+import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogFiles;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
@@ -138,6 +139,31 @@ class CorruptionTest {
                 after.append(0, 1, 10);
                 after.reopen();
                 assertThat(after.log.lostEntries()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void gapIsReportedUntilTheLogContinues() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            for (int i = 0; i < 5; i++) {
+                log.append(0, 1, 3000);
+            }
+            log.log.flusher().flush();
+            long third = position(log, 2) + 1000;
+            try (LogFixture after = crash(log, "gap", files -> zero(active(files), third, 100))) {
+                for (int restart = 0; restart < 2; restart++) {
+                    after.maintain();
+                    reopenWithoutInspection(after);
+                    assertThat(after.log.lostEntries())
+                            .map(LostEntries::fromLsn)
+                            .hasValue(2L);
+                }
+
+                after.append(0, 1, 10);
+                reopenWithoutInspection(after);
+                assertThat(after.log.lostEntries()).isEmpty();
+                assertThat(offsets(after, 0)).containsExactly(0L, 1L, 3L, 4L, 5L);
             }
         }
     }
@@ -292,5 +318,10 @@ class CorruptionTest {
                 .floor(offset)
                 .orElseThrow()
                 .position();
+    }
+
+    private static void reopenWithoutInspection(LogFixture log) throws IOException {
+        log.close();
+        log.open();
     }
 }
