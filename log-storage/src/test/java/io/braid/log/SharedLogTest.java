@@ -193,4 +193,26 @@ class SharedLogTest {
             assertThat(view.findBatch(0, (short) 2, 0, 0, 2 * 60)).hasValue(PartitionView.GAVE_UP);
         }
     }
+
+    @Test
+    void searchForADeletedBatchDoesNotRuleOutADuplicate() throws Exception {
+        try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
+            appendInTurn(log, 1, 8);
+            deleteBefore(log, 3);
+            assertThat(log.view(0).findBatch(0, (short) 2, 2, 2, 7))
+                    .as("sixth newest")
+                    .isEmpty();
+            deleteBefore(log, 4);
+            assertThat(log.view(0).findBatch(0, (short) 2, 3, 3, 7)).hasValue(PartitionView.GAVE_UP);
+            assertThat(log.view(0).findBatch(0, (short) 2, 4, 4, 7)).hasValue(4);
+            deleteBefore(log, 8);
+            assertThat(log.view(0).findBatch(0, (short) 2, 6, 6, 7)).hasValue(PartitionView.GAVE_UP);
+        }
+    }
+
+    private static void deleteBefore(LogFixture log, long offset) {
+        EntryBatch entries = new EntryBatch();
+        entries.addLogStart(LogFixture.TOPIC, 1, 0, 0, offset);
+        log.append(entries);
+    }
 }

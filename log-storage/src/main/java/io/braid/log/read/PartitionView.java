@@ -393,8 +393,8 @@ public final class PartitionView implements ReadableRecords {
      * a new leader while the old one has not responded, and would otherwise retry the older batch until it times out.
      *
      * @param newestOffset the last offset of the producer's newest batch
-     * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search reached its limit or a gap
-     *     within the last {@value #PRODUCER_BATCHES} batches
+     * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search reached its
+     *     limit or removed records within the last {@value #PRODUCER_BATCHES} batches
      */
     public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
             throws IOException {
@@ -405,13 +405,14 @@ public final class PartitionView implements ReadableRecords {
     public OptionalLong findBatch(
             long producerId, short epoch, int baseSequence, int lastSequence, long copiedEnd, long newestOffset)
             throws IOException {
-        long from = Math.max(logStartOffset, copiedEnd);
-        return lookup(view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, from, newestOffset));
+        return lookup(
+                view -> view.findBatchHere(producerId, epoch, baseSequence, lastSequence, copiedEnd, newestOffset));
     }
 
     private OptionalLong findBatchHere(
-            long producerId, short epoch, int baseSequence, int lastSequence, long from, long newestOffset)
+            long producerId, short epoch, int baseSequence, int lastSequence, long copiedEnd, long newestOffset)
             throws IOException {
+        long from = Math.max(logStartOffset, copiedEnd);
         long before = Math.min(nextOffset, newestOffset + 1);
         int own = 0;
         boolean compacted = false;
@@ -441,7 +442,8 @@ public final class PartitionView implements ReadableRecords {
                 }
             }
         }
-        return compacted ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
+        boolean deleted = own < PRODUCER_BATCHES && logStartOffset > copiedEnd;
+        return compacted || deleted ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
     }
 
     private Optional<OffsetAndTimestamp> firstAtOrAfter(BatchLocation at, long timestampMs, long from, long end)
