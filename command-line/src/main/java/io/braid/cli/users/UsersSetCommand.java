@@ -75,7 +75,7 @@ final class UsersSetCommand extends ClientCommand {
             throw e;
         }
         print(
-                Fields.of("user", user).with("outcome", "set").with("file", file),
+                Fields.of("user", user).with("outcome", "set").with("file", file == null ? null : file.toString()),
                 "set the password of " + user + (file == null ? "" : " and wrote it to " + file));
     }
 
