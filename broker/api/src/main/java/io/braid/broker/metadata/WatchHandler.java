@@ -205,7 +205,8 @@ public final class WatchHandler implements ApiHandler {
         MetadataWatchRequest request = request(ctx);
         Runnable task = ctx.confined(() -> {
             WatchHistory.State state = state(request);
-            ctx.reply(responses.response(Caller.of(ctx), state.image(), request, state.difference()));
+            var difference = history.differenceFor(state, request.afterVersion(), request.known());
+            ctx.reply(responses.response(Caller.of(ctx), state.image(), request, difference));
         });
         if (request.known().size() + request.added().size() <= FEW_TOPICS) {
             task.run();

@@ -103,6 +103,29 @@ public final class WatchHistory {
         return new State(image, changes(afterVersion, image.version()));
     }
 
+    /**
+     * Returns the difference for a client that knows these topics. If this node skipped the client's version, any
+     * missing topic may have existed in that version, and is therefore included.
+     */
+    Optional<Difference> differenceFor(State state, long afterVersion, List<String> known) {
+        if (afterVersion >= state.image().version() || !skipped(afterVersion)) {
+            return state.difference();
+        }
+        Set<String> missing = new HashSet<>(known);
+        missing.removeIf(name -> state.image().topic(name).isPresent());
+        return state.difference().map(found -> merge(List.of(found, new Difference(ShardIds.NONE, missing, Set.of()))));
+    }
+
+    private synchronized boolean skipped(long version) {
+        for (Iterator<Change> each = changes.descendingIterator(); each.hasNext(); ) {
+            Change change = each.next();
+            if (change.previousVersion() < version) {
+                return version < change.version();
+            }
+        }
+        return false;
+    }
+
     private Optional<Difference> changes(long afterVersion, long upTo) {
         if (afterVersion >= upTo) {
             return Optional.of(Difference.NOTHING);

@@ -287,4 +287,25 @@ class WatchHandlerTest {
                 .extracting(MetadataWatchResponse.Broker::id)
                 .containsExactly(Fixture.NODE);
     }
+
+    @Test
+    void topicThatExistedOnlyInSkippedVersionIsReportedAsDeleted() throws Exception {
+        ClusterImage before = fixture.image();
+        ImageListener history = listener;
+        listener = (previous, next) -> {};
+        create("brief", 1);
+        long skipped = fixture.image().version();
+        var topic = fixture.image().topic("brief").orElseThrow();
+        fixture.controller.apply(new Command.DeleteTopics(List.of(new Command.TopicRef(topic.name(), topic.id()))));
+        history.onImage(before, fixture.image());
+
+        MetadataWatchResponse response = get(watch(skipped, 0, List.of("brief"), List.of()));
+
+        assertThat(response.topics())
+                .extracting(MetadataWatchResponse.Topic::error)
+                .containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(get(watch(before.version(), 0, List.of("brief"), List.of())).topics())
+                .isEmpty();
+        assertThat(response.full()).isFalse();
+    }
 }
