@@ -40,6 +40,9 @@ final class OffsetHistory {
 
     /** Checks a stable offset, and returns whether it may remain. */
     boolean check(TopicPartition partition, long offset) {
+        if (partition.topic().startsWith("restored-")) {
+            return true; // A restore with groups commits the offsets of its point to the new topic.
+        }
         long expected = acknowledged.getOrDefault(partition, NONE);
         if (offset == NONE && expiring.contains(partition)) {
             world.tally.count("offsets expired");
