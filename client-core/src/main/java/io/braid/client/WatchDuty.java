@@ -219,7 +219,7 @@ final class WatchDuty implements MetadataDuty {
         send(link, request, response -> {
             watching = false;
             if (response.isPresent()) {
-                apply(response.get());
+                apply(request, response.get());
                 if (nothing) {
                     settle();
                 }
@@ -295,11 +295,16 @@ final class WatchDuty implements MetadataDuty {
         notBeforeNs = System.nanoTime() + backoff.nextNs();
     }
 
-    private void apply(MetadataWatchResponse response) {
+    /** Returns false if the response is outdated, so that the changes must be requested again. */
+    private boolean apply(MetadataWatchRequest request, MetadataWatchResponse response) {
+        if (!RoutingNews.continues(state.table(), request.afterVersion(), response)) {
+            return false;
+        }
         publish(RoutingNews.apply(state.table(), response), response);
         if (ahead.isPresent() && state.table().version() >= aheadVersion) {
             ahead = Optional.empty();
         }
+        return true;
     }
 
     /** Publishes the updated routing table. Topics that the client no longer uses are removed from it first. */
@@ -423,7 +428,8 @@ final class WatchDuty implements MetadataDuty {
                         // updates.
                         boolean all = new HashSet<>(request.known()).containsAll(watched);
                         if (response.error() == Errors.NONE && !response.full() && all && !onGateway && !brokersStale) {
-                            apply(response);
+                            refreshWanted |= !apply(request, response)
+                                    && response.version() > state.table().version();
                         }
                     }
                     wake.run();

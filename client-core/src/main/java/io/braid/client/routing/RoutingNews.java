@@ -18,6 +18,14 @@ public final class RoutingNews {
         return table.with(delta(response));
     }
 
+    /**
+     * Returns whether a response to a watch from {@code afterVersion} still applies. If another response has advanced the
+     * table meanwhile, a delta may omit a change that was undone, such as the fencing of a broker that has returned.
+     */
+    public static boolean continues(RoutingTable table, long afterVersion, MetadataWatchResponse response) {
+        return response.full() || table.version() <= afterVersion;
+    }
+
     /** Applies a watch response that covers only some topics. */
     public static RoutingTable introduce(RoutingTable table, MetadataWatchResponse response) {
         return table.withTopics(delta(response));
