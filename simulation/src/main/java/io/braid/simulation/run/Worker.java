@@ -25,15 +25,28 @@ public final class Worker {
         });
         try (ObjectInputStream in = new ObjectInputStream(System.in)) {
             while (in.readObject() instanceof Plan plan) {
-                Simulation simulation = new Simulation(plan, in.readBoolean() ? line -> send(out, line) : null);
-                send(out, simulation.run());
-                send(out, simulation.hasEnded());
+                boolean ended = run(plan, in.readBoolean(), out);
+                send(out, ended && hasHeapForAnotherRun());
             }
         } catch (Exception | Error e) {
             e.printStackTrace();
             System.exit(1);
         }
         System.exit(0);
+    }
+
+    /** Sends the outcome of a plan, and returns whether all threads of the run have ended. */
+    private static boolean run(Plan plan, boolean traced, ObjectOutputStream out) throws Exception {
+        Simulation simulation = new Simulation(plan, traced ? line -> send(out, line) : null);
+        send(out, simulation.run());
+        return simulation.hasEnded();
+    }
+
+    /** Returns whether the objects that earlier runs leaked fill at most a quarter of the heap. */
+    private static boolean hasHeapForAnotherRun() {
+        System.gc();
+        Runtime runtime = Runtime.getRuntime();
+        return runtime.totalMemory() - runtime.freeMemory() <= runtime.maxMemory() / 4;
     }
 
     private static void send(ObjectOutputStream out, Object message) {
