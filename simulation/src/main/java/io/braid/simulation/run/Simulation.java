@@ -13,6 +13,7 @@ import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.records.RecordWorkload;
 import io.braid.simulation.replication.ReplicationChecks;
 import io.braid.simulation.topics.LogVerification;
+import io.netty.resolver.DefaultAddressResolverGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,6 +56,10 @@ final class Simulation {
             return call.proceed();
         });
         Violation violation = world.kernel.run(world.newProcess("operator"), this::phases);
+        if (hasEnded()) {
+            // Netty caches a resolver until its event loop terminates, so a killed loop would retain the entire run.
+            DefaultAddressResolverGroup.INSTANCE.close();
+        }
         return new Outcome(
                 plan.seed(),
                 violation,
