@@ -19,6 +19,9 @@ public interface HeapMeter {
     /** The estimate for an unpacked partition of a fetch session, in addition to the name of its topic. */
     int SESSION_PARTITION_BYTES = 256;
 
+    /** The estimate for the session entry and the snapshot that a fetch holds for each listed partition until it responds. */
+    int FETCH_STATE_BYTES = SESSION_PARTITION_BYTES + 64;
+
     /** Estimates the heap usage of one fetch session partition. The topic is empty if the client uses topic ids. */
     static long sessionBytes(String topic) {
         return SESSION_PARTITION_BYTES + (long) topic.length();
@@ -35,6 +38,9 @@ public interface HeapMeter {
 
     /** Charges memory that is about to be allocated. Throws {@link ExhaustedException} to stop decoding. */
     void charge(long bytes);
+
+    /** Like {@link #charge}, for the state of the request's handler. This can delay a request, but never makes it too large. */
+    default void chargeHandlerState(long bytes) {}
 
     /** Signals that the budget has no room for the decoded request. */
     final class ExhaustedException extends RuntimeException {

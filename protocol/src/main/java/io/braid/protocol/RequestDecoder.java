@@ -4,6 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -83,6 +84,9 @@ public final class RequestDecoder {
             readable.start(frame, maxPlainBytes, dataPath ? HeapMeter.PARTITION_BYTES : HeapMeter.ELEMENT_BYTES);
             ApiMessage body = api.newRequest();
             body.read(readable, version);
+            if (body instanceof FetchRequestData fetch) {
+                chargeFetchState(fetch);
+            }
             return new DecodedRequest(api, version, correlationId, clientId, body, readable.viewed(), Optional.empty());
         } catch (HeapMeter.ExhaustedException e) {
             throw e;
@@ -90,6 +94,14 @@ public final class RequestDecoder {
             String detail = e instanceof BufferUnderflowException ? "a length exceeds the frame" : e.toString();
             throw new InvalidRequestException("malformed " + api.name() + " version " + version + ": " + detail);
         }
+    }
+
+    private void chargeFetchState(FetchRequestData fetch) {
+        long partitions = 0;
+        for (int i = 0; i < fetch.topics().size(); i++) {
+            partitions += fetch.topics().get(i).partitions().size();
+        }
+        meter.chargeHandlerState(partitions * HeapMeter.FETCH_STATE_BYTES);
     }
 
     private DecodedRequest rejectVersion(Api api, short version, int correlationId) throws InvalidRequestException {

@@ -53,6 +53,18 @@ final class RequestMemory implements HeapMeter {
         }
     }
 
+    /**
+     * Raises the request's charge to at most a third of the limit, so that it fits alongside long polls, which can hold half. Small
+     * requests still bypass the shared budget.
+     */
+    @Override
+    public void chargeHandlerState(long bytes) {
+        if (heap.isCharged()) {
+            long room = Math.min(Integer.MAX_VALUE, heap.maxBytes()) / 3 - decodingBytes;
+            charge(Math.max(0, Math.min(bytes, room)));
+        }
+    }
+
     /** Returns whether the request whose decoding failed would not fit even in an empty budget. */
     boolean isTooLarge() {
         return decodingBytes > Math.min(Integer.MAX_VALUE, heap.maxBytes());
