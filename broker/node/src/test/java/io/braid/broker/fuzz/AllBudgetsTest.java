@@ -64,13 +64,24 @@ class AllBudgetsTest {
     void fullBudgetsFitIntoTheHeapAndLeaveRoomForAnotherUser(@TempDir Path directory) throws Exception {
         Findings findings = new Findings(0, System.out);
         try (FuzzedNode node = new FuzzedNode(
-                        directory,
-                        findings,
-                        "group.consumer.session.timeout.ms=900000",
-                        "group.consumer.max.session.timeout.ms=900000",
-                        "log.roll.ms=900000",
-                        "log.rewrite.interval.ms=900000");
-                GreedyUser greedy = new GreedyUser(node, prepare(node))) {
+                directory,
+                findings,
+                "group.consumer.session.timeout.ms=900000",
+                "group.consumer.max.session.timeout.ms=900000",
+                "log.roll.ms=900000",
+                "log.rewrite.interval.ms=900000")) {
+            try {
+                fillBudgetsAndServeAnotherUser(node);
+            } catch (Exception | AssertionError e) {
+                String state = node.exitsSoon() ? "exited" : "is running";
+                throw new AssertionError("the node " + state + ", and its log ends with:\n" + node.lastLogLines(), e);
+            }
+        }
+        assertThat(findings.reports()).isEmpty();
+    }
+
+    private static void fillBudgetsAndServeAnotherUser(FuzzedNode node) throws Exception {
+        try (GreedyUser greedy = new GreedyUser(node, prepare(node))) {
             long idleBytes = node.measure(NodeProbe.LIVE_HEAP_BYTES);
             greedy.fillCache();
             fill(Map.of(
@@ -102,7 +113,6 @@ class AllBudgetsTest {
             consumeAndCommit(node);
             receiveFromQueue(node);
         }
-        assertThat(findings.reports()).isEmpty();
     }
 
     /** Returns the id of the wide topic. */
