@@ -202,4 +202,20 @@ class CompactedTopicTest {
                     .until(() -> read(node, 0).size() == 2);
         }
     }
+
+    @Test
+    void shorterBackoffEndsTheCurrentPause() throws Exception {
+        try (TestNode node = TestNode.start(data, "log.cleaner.backoff.ms", "86400000");
+                KafkaProducer<byte[], byte[]> producer = node.producer();
+                Admin admin = node.admin()) {
+            create(node, EAGER);
+            send(producer, 0, "key", "old");
+            send(producer, 0, "key", "new");
+
+            AlterConfigOp shorten = new AlterConfigOp(new ConfigEntry("log.cleaner.backoff.ms", "50"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(shorten))).all().get();
+
+            awaitLong("the partition is compacted").until(() -> read(node, 0).size() == 1);
+        }
+    }
 }

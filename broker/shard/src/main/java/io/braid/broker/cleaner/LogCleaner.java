@@ -123,7 +123,9 @@ public final class LogCleaner implements Component {
             left = scanShards(left).left();
             pauseMs = Math.min(RESCAN_BACKOFF_MAX_MS, 2 * pauseMs);
         }
-        pause(Math.max(1, config.backoffMs() - millisSince(endedNs)));
+        do { // An operator may shorten the backoff meanwhile.
+            pause(Math.max(1, Math.min(RESCAN_BACKOFF_MAX_MS, config.backoffMs() - millisSince(endedNs))));
+        } while (millisSince(endedNs) < config.backoffMs());
     }
 
     /** Waits, and throws as soon as the cleaner is closed. */
