@@ -4,6 +4,9 @@ package io.braid.controller;
 public final class Limits {
     /** The maximum size of an encoded command, well below the Raft log's limit of 16 MiB per entry. */
     public static final int MAX_COMMAND_BYTES = 8 << 20;
+    /** The maximum number of topics, which keeps their count within an int on any heap. */
+    public static final int MAX_TOPICS = 1_000_000_000;
+
     /** The maximum number of partitions of a topic. */
     public static final int MAX_PARTITIONS = 10_000_000;
     /** The maximum number of individually placed partitions of a topic. As many leftovers block further moves. */

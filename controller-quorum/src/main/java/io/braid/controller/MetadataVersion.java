@@ -1,6 +1,7 @@
 package io.braid.controller;
 
 import io.braid.image.FeatureRange;
+import io.braid.image.TopicFile;
 import java.util.List;
 
 /** The levels of the {@code metadata.version} feature, which determine the formats that may be written. */
@@ -101,6 +102,9 @@ public final class MetadataVersion {
 
     /** From this level on, the copies that moves leave behind for views follow the replicas and the compaction of their partitions. */
     public static final short VIEWS_FOLLOW_MOVES = 15;
+
+    /** From this level on, nodes keep most topics in files, which snapshots name. */
+    public static final short TOPIC_FILES = TopicFile.METADATA_VERSION;
 
     /** From this level on, offset checkpoints cover the offsets of groups with many topics. */
     public static final short OFFSET_OVERFLOW = 15;

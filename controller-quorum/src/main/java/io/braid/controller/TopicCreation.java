@@ -326,6 +326,10 @@ final class TopicCreation {
     }
 
     private Optional<Item> checkLimits(NewTopic topic) {
+        if (!topic.internal() && image.topicCount() + idsTaken.size() >= Limits.MAX_TOPICS) {
+            return Optional.of(failed(
+                    topic, Errors.POLICY_VIOLATION, "a cluster can have at most " + Limits.MAX_TOPICS + " topics"));
+        }
         return limits.violation(topic.name(), 1, topic.partitionCount())
                 .map(problem -> failed(topic, Errors.POLICY_VIOLATION, problem));
     }

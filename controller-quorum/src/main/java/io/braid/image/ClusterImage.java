@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * The cluster metadata at one version. Immutable, with structural sharing: a derived image shares everything that did
- * not change, and a single-partition topic costs about 48 bytes plus its name. Safe to read from any thread.
+ * not change. Safe to read from any thread, but topics may be {@linkplain #hasTopicFiles in files}.
  */
 public final class ClusterImage {
 
@@ -96,7 +96,7 @@ public final class ClusterImage {
     private final long partitionCount;
 
     /** The footprint of everything except topics. */
-    private final long otherBytes;
+    final long otherBytes;
 
     private final long nextProducerId;
 
@@ -205,6 +205,39 @@ public final class ClusterImage {
         return Optional.ofNullable(topics.collidingWith(name));
     }
 
+    /** Returns whether a topic exists. Unlike {@link #topic(Uuid)}, a pass over many topics displaces nothing from the cache. */
+    public boolean hasTopic(Uuid id) {
+        return topics.read(id) != null;
+    }
+
+    /** Returns whether some topics are in files, so that lookups and listings may wait for the disk. */
+    public boolean hasTopicFiles() {
+        return topics.files.size > 0;
+    }
+
+    /** Returns whether {@link #topic(String)} would read no file. A lookup makes this true for a while, even for an unknown name. */
+    public boolean isTopicInMemory(String name) {
+        return topics.isInMemory(name);
+    }
+
+    public boolean isTopicInMemory(Uuid id) {
+        return topics.isInMemory(id);
+    }
+
+    /** Returns the topics that are in files. Unlike the rest of the image, this differs between nodes. */
+    public List<StoredTopics> storedTopics() {
+        return topics.files.parts;
+    }
+
+    /** Returns the topics that are not in files, in name order. The list creates each element on access. */
+    public List<TopicImage> heapTopics() {
+        return TopicRange.of(List.of(topics.heap), "", "", TopicCursor::topic);
+    }
+
+    ClusterImage withTopics(TopicTable equal) {
+        return new ImageBuilder(this, equal).build(version);
+    }
+
     public int topicCount() {
         return topics.size();
     }
@@ -216,7 +249,7 @@ public final class ClusterImage {
 
     /** Returns the estimated heap usage of all topics, configs, ACLs and delegation tokens, in bytes. */
     public long footprint() {
-        return topics.footprint() + otherBytes;
+        return Footprint.of(topics.shapes, metadataVersion) + otherBytes;
     }
 
     /** Visits every topic in name order. */
@@ -229,7 +262,7 @@ public final class ClusterImage {
      * access; a copy of it needs over 100 bytes per topic.
      */
     public List<TopicImage> topicsWithPrefix(String prefix) {
-        return topics.range(prefix, "", topics::topic);
+        return topics.range(prefix, "", TopicCursor::topic);
     }
 
     /**
@@ -238,7 +271,7 @@ public final class ClusterImage {
      * @param first the lowest name to include, or "" for all
      */
     public List<String> topicNames(String prefix, String first) {
-        return topics.range(prefix, first, slot -> topics.page(slot).name(slot));
+        return topics.range(prefix, first, TopicCursor::name);
     }
 
     /**
@@ -246,13 +279,13 @@ public final class ClusterImage {
      * the list allocates nothing.
      */
     public List<TopicImage> topicShapes(String prefix) {
-        return topics.range(prefix, "", slot -> topics.page(slot).shape(slot));
+        return topics.range(prefix, "", cursor -> cursor.shape);
     }
 
     /** Like {@link #topicsWithPrefix}, but returns the topics of a scope whose names sort after {@code after}. */
     public List<TopicImage> topicsAfter(TopicScope scope, String after) {
         return scope.prefixed()
-                ? topics.range(scope.name(), after + Character.MIN_VALUE, topics::topic)
+                ? topics.range(scope.name(), after + Character.MIN_VALUE, TopicCursor::topic)
                 : topic(scope.name()).filter(topic -> topic.name().compareTo(after) > 0).stream()
                         .toList();
     }
@@ -267,13 +300,13 @@ public final class ClusterImage {
 
     /** Visits one topic for all that are equal apart from their ids and names, which the action must ignore. */
     public void forEachTopicShape(Consumer<TopicImage> action) {
-        topics.forEachShape(action);
+        topics.shapes.uses().forEach(use -> action.accept(use.shape()));
     }
 
     /** Sums a value over all topics. The function runs once per shape, so it must ignore a topic's id and name. */
     public long sumOverTopics(ToLongFunction<TopicImage> value) {
         long[] sum = {0};
-        topics.shapes.forEach(use -> sum[0] += use.topics() * value.applyAsLong(use.shape()));
+        topics.shapes.uses().forEach(use -> sum[0] += use.topics() * value.applyAsLong(use.shape()));
         return sum[0];
     }
 

@@ -25,6 +25,12 @@ public final class Footprint {
     /** A leftover, or a move in progress. */
     private static final int LEFTOVER = 90;
 
+    /** Topics that files can hold count fully up to this size, which stands for the recent and the cached ones. */
+    private static final long UNSTORED_BYTES = 64 << 20;
+
+    /** Beyond that, they count with this fraction. It covers the bitmaps of their files, and bounds their disk space. */
+    private static final int STORED_DIVISOR = 64;
+
     private Footprint() {}
 
     public static long ofTopic(String name, Map<String, String> configs) {
@@ -62,6 +68,12 @@ public final class Footprint {
     /** Returns the most that the request for a move adds. */
     public static long ofMove() {
         return SHAPE + ofRelocations(1) + LEFTOVER;
+    }
+
+    static long of(TopicShapes.Totals topics, short metadataVersion) {
+        long stored =
+                metadataVersion < TopicFile.METADATA_VERSION ? 0 : Math.max(0, topics.storableBytes() - UNSTORED_BYTES);
+        return topics.bytes() - stored + stored / STORED_DIVISOR;
     }
 
     static long of(TopicImage topic) {

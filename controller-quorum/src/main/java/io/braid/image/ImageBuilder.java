@@ -19,7 +19,7 @@ public final class ImageBuilder {
     private final TopicTableBuilder topics;
 
     /** The topics that this builder started with, but that remain only if a record creates them again. */
-    private final TopicTable reused;
+    private HeapTopics reused;
 
     /** The slots of {@link #reused} whose topics a record has created again. */
     private final BitSet confirmed = new BitSet();
@@ -49,18 +49,25 @@ public final class ImageBuilder {
     private List<ControllerImage> controllers;
 
     ImageBuilder(ClusterImage from) {
-        this(from, from, TopicTable.EMPTY);
+        this(from, from.topics);
+    }
+
+    /** Starts from an image, with another table that holds the same topics. */
+    ImageBuilder(ClusterImage from, TopicTable table) {
+        this(from, from, HeapTopics.EMPTY, table);
     }
 
     /** See {@link ClusterImage#rebuild}. */
     static ImageBuilder reusingTopicsOf(ClusterImage image) {
-        return new ImageBuilder(ClusterImage.EMPTY, image, image.topics);
+        return image.hasTopicFiles()
+                ? new ImageBuilder(ClusterImage.EMPTY)
+                : new ImageBuilder(ClusterImage.EMPTY, image, image.topics.heap, image.topics);
     }
 
-    private ImageBuilder(ClusterImage from, ClusterImage topicSource, TopicTable reused) {
+    private ImageBuilder(ClusterImage from, ClusterImage topicSource, HeapTopics reused, TopicTable table) {
         this.from = from;
         this.reused = reused;
-        topics = new TopicTableBuilder(topicSource.topics);
+        topics = new TopicTableBuilder(table);
         configs = from.configs.edit();
         acls = from.acls();
         delegationTokens = from.delegationTokens();
@@ -74,7 +81,7 @@ public final class ImageBuilder {
         clusterId = from.clusterId();
         metadataVersion = from.metadataVersion();
         partitionCount = topicSource.partitionCount();
-        otherBytes = from.footprint() - from.topics.footprint();
+        otherBytes = from.otherBytes;
         nextProducerId = from.nextProducerId();
         pools = from.pools;
         shards = from.shards;
@@ -87,6 +94,16 @@ public final class ImageBuilder {
         for (MetadataRecord record : records) {
             record.applyTo(this);
         }
+        return this;
+    }
+
+    /** Adds the topics of a snapshot's file, after the records of its other topics. */
+    public ImageBuilder addStored(StoredTopics stored) {
+        removeUnconfirmed();
+        reused = HeapTopics.EMPTY;
+        topics.add(stored);
+        partitionCount += stored.partitionsWith("");
+        topicLimits = topicLimits.withTopicsOf(stored);
         return this;
     }
 
@@ -229,7 +246,7 @@ public final class ImageBuilder {
     }
 
     void addTopic(TopicImage topic) {
-        if (reused.size() > 0 && reuse(topic)) {
+        if (reused.rows() > 0 && reuse(topic)) {
             return;
         }
         topics.add(topic);
@@ -256,7 +273,7 @@ public final class ImageBuilder {
     }
 
     private void removeUnconfirmed() {
-        reused.forEachSlotNotIn(TopicTable.EMPTY, slot -> {
+        reused.forEachSlotNotIn(HeapTopics.EMPTY, slot -> {
             TopicImage old = confirmed.get(slot) ? null : reused.topic(slot);
             if (old != null && old.equals(topics.current().get(old.id()))) {
                 remove(old);
@@ -314,10 +331,8 @@ public final class ImageBuilder {
 
     void putConfig(ResourceConfig config) {
         if (config.type() == ClusterImage.TOPIC_PREFIX_RESOURCE) {
-            TopicTable now = topics.current();
             topicLimits = topicLimits.with(
-                    config.name(), config.configs(), now.range(config.name(), "", slot -> now.page(slot)
-                            .shape(slot)));
+                    config.name(), config.configs(), topics.current().parts());
         } else if (config.type() == ClusterImage.PREFIX_RULE_RESOURCE) {
             prefixRules = prefixRules.with(config.name(), config.configs());
         } else if (config.type() == ClusterImage.CLIENT_METRICS_RESOURCE) {
@@ -388,7 +403,7 @@ public final class ImageBuilder {
     }
 
     private TopicImage requireTopic(Uuid id) {
-        TopicImage topic = topics.current().get(id);
+        TopicImage topic = topics.current().read(id);
         require(topic != null, "topic", id);
         return topic;
     }

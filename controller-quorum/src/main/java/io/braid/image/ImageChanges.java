@@ -1,15 +1,12 @@
 package io.braid.image;
 
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
-import java.util.stream.IntStream;
 
 /**
  * The differences between two images of a cluster. A topic that was deleted and recreated with the same name appears as
- * one deletion and one creation. The topic lists create their elements on access and use 4 bytes per topic, so they may be
+ * one deletion and one creation. The topic lists create their elements on access, so they may be
  * very long; their order is unspecified.
  *
  * @param topicsCreated the new topics
@@ -32,62 +29,22 @@ public record ImageChanges(
         boolean mirrorStatesChanged) {
 
     static ImageChanges between(ClusterImage before, ClusterImage after) {
-        TopicTable old = before.topics;
-        TopicTable now = after.topics;
-        IntStream.Builder created = IntStream.builder();
-        IntStream.Builder deleted = IntStream.builder();
-        IntStream.Builder changed = IntStream.builder();
-        boolean[] mirrorStates = new boolean[1];
-        BiPredicate<TopicPage, TopicPage> hasOtherChanges = (one, other) -> {
-            boolean shared = one.sharesEntriesWith(other);
-            mirrorStates[0] |= shared && !one.equals(other);
-            return !shared;
-        };
-        now.forEachSlotNotIn(old, hasOtherChanges, slot -> {
-            int oldSlot = old.slotOf(now, slot);
-            if (oldSlot == TopicTable.NO_SLOT) {
-                created.add(slot);
-            } else if (!old.topic(oldSlot).equals(now.topic(slot))) {
-                changed.add(slot);
-            }
-        });
-        old.forEachSlotNotIn(now, hasOtherChanges, slot -> {
-            if (now.slotOf(old, slot) == TopicTable.NO_SLOT) {
-                deleted.add(slot);
-            }
-        });
+        TopicChanges topics = TopicChanges.between(before.topics, after.topics);
         boolean[] configs = new boolean[1];
         after.configs.difference(
                 before.configs,
                 (was, is) -> configs[0] |= (is == null ? was : is).type() != ClusterImage.STORE_CLAIM_RESOURCE);
         return new ImageChanges(
-                topicsIn(now, created),
-                topicsIn(old, deleted),
-                topicsIn(now, changed),
+                topics.created(),
+                topics.deleted(),
+                topics.changed(),
                 changedShards(before, after),
                 before.pools != after.pools
                         && before.pools().stream()
                                 .anyMatch(pool -> after.pool(pool.id()).isEmpty()),
                 changedBrokers(before, after),
                 configs[0],
-                mirrorStates[0]);
-    }
-
-    private static List<TopicImage> topicsIn(TopicTable table, IntStream.Builder collected) {
-        int[] slots = collected.build().toArray();
-        return slots.length == 0
-                ? List.of()
-                : new AbstractList<>() {
-                    @Override
-                    public TopicImage get(int index) {
-                        return table.topic(slots[index]);
-                    }
-
-                    @Override
-                    public int size() {
-                        return slots.length;
-                    }
-                };
+                topics.mirrorStates());
     }
 
     @SuppressWarnings("ReferenceEquality") // shared lists need no comparison

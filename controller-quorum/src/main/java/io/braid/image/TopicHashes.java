@@ -1,6 +1,6 @@
 package io.braid.image;
 
-/** Hashes topic ids and names. Stateless. */
+/** Hashes topic ids and names. Topic files store these hashes, so they must not change. Stateless. */
 final class TopicHashes {
     static final int MAX_NAME_LENGTH = 249;
 
@@ -15,9 +15,26 @@ final class TopicHashes {
         long hash = 0;
         // No topic has a longer name, but a request can repeat the lookup of a 32 KB name for each of its partitions.
         for (int i = 0; i < Math.min(name.length(), MAX_NAME_LENGTH); i++) {
-            hash = (hash ^ normal(name.charAt(i))) * 0x100000001B3L + 0x9E3779B97F4A7C15L;
+            hash = mix(hash, name.charAt(i));
         }
         return fold(hash);
+    }
+
+    static int ofName(byte[] latin1, int length) {
+        long hash = 0;
+        for (int i = 0; i < length; i++) {
+            hash = mix(hash, (char) (latin1[i] & 0xFF));
+        }
+        return fold(hash);
+    }
+
+    /** Returns whether a name fits into pages and files. */
+    static boolean isStorable(String name) {
+        int bits = 0;
+        for (int i = 0; i < Math.min(name.length(), MAX_NAME_LENGTH); i++) {
+            bits |= name.charAt(i);
+        }
+        return bits <= 0xFF && name.length() <= MAX_NAME_LENGTH;
     }
 
     /** Returns whether the names are equal when '.' and '_' are treated as the same character. */
@@ -30,7 +47,7 @@ final class TopicHashes {
         return (int) (mixed >>> 32);
     }
 
-    private static char normal(char c) {
-        return c == '.' ? '_' : c;
+    private static long mix(long hash, char c) {
+        return (hash ^ (c == '.' ? '_' : c)) * 0x100000001B3L + 0x9E3779B97F4A7C15L;
     }
 }

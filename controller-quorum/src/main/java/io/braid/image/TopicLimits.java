@@ -41,7 +41,11 @@ public final class TopicLimits {
             return pattern.name();
         }
 
-        private Usage plus(int moreTopics, int morePartitions) {
+        private Usage plus(SortedTopics part) {
+            return plus(part.topicsWith(prefix()), part.partitionsWith(prefix()));
+        }
+
+        private Usage plus(int moreTopics, long morePartitions) {
             return new Usage(pattern, limits, topics + moreTopics, partitions + morePartitions);
         }
 
@@ -106,9 +110,9 @@ public final class TopicLimits {
     /**
      * Replaces the limits of a prefix. Empty limits remove the entry.
      *
-     * @param shapes the shape of each topic with the prefix
+     * @param parts all topics
      */
-    TopicLimits with(String prefix, Configs limits, List<TopicImage> shapes) {
+    TopicLimits with(String prefix, Configs limits, List<SortedTopics> parts) {
         ResourceName pattern = new ResourceName(TOPIC, true, prefix);
         Usage before = uses.get(pattern);
         if (limits.isEmpty()) {
@@ -117,7 +121,21 @@ public final class TopicLimits {
         if (before != null) {
             return new TopicLimits(uses.with(new Usage(pattern, limits, before.topics(), before.partitions())));
         }
-        long partitions = shapes.stream().mapToLong(TopicImage::partitionCount).sum();
-        return new TopicLimits(uses.with(new Usage(pattern, limits, shapes.size(), partitions)));
+        Usage usage = new Usage(pattern, limits, 0, 0);
+        for (SortedTopics part : parts) {
+            usage = usage.plus(part);
+        }
+        return new TopicLimits(uses.with(usage));
+    }
+
+    /** Updates the usage after the topics of a file were added. */
+    TopicLimits withTopicsOf(StoredTopics added) {
+        List<Usage> all = new ArrayList<>();
+        uses.forEach(all::add);
+        ResourceRules<Usage> now = uses;
+        for (Usage use : all) {
+            now = now.with(use.plus(added));
+        }
+        return new TopicLimits(now);
     }
 }

@@ -3,22 +3,20 @@ package io.braid.image;
 import java.util.Arrays;
 
 /**
- * Builds a {@link TopicTable} from topics that arrive in name order, as those of a snapshot do. Allocates each page and
+ * Builds {@link HeapTopics} from topics that arrive in name order, as those of a snapshot do. Allocates each page and
  * each bucket only once, so loading produces almost no long-lived garbage. Owned by one thread.
  */
 final class TopicLoader {
     private final Object owner = new Object();
-    private final TopicShapes shapes = new TopicShapes(TopicShapes.NONE);
     private final TopicImage[] pageTopics = new TopicImage[TopicPage.SLOTS];
     private TopicImage[] pageShapes = new TopicImage[TopicPage.SLOTS];
     private PageArray<TopicPage> pages = PageArray.empty();
     private int[] nameHashes = new int[TopicPage.SLOTS];
     private int count;
     private String lastName = "";
-    private long topicBytes;
 
     /** Adds a topic, or returns false if its name does not sort after all earlier ones. */
-    boolean append(TopicImage topic) {
+    boolean append(TopicImage topic, TopicImage shape) {
         if (topic.name().compareTo(lastName) <= 0) {
             return false;
         }
@@ -27,9 +25,8 @@ final class TopicLoader {
         }
         lastName = topic.name();
         nameHashes[count] = TopicHashes.ofName(lastName);
-        topicBytes += Footprint.of(topic);
         pageTopics[count % TopicPage.SLOTS] = topic;
-        pageShapes[count % TopicPage.SLOTS] = shapes.add(topic);
+        pageShapes[count % TopicPage.SLOTS] = shape;
         if (++count % TopicPage.SLOTS == 0) {
             addPage(TopicPage.SLOTS);
         }
@@ -41,10 +38,10 @@ final class TopicLoader {
      *
      * @throws IllegalStateException if two topics have the same id
      */
-    TopicTable finish() {
-        TopicTable.FreePages free = null;
+    HeapTopics finish() {
+        HeapTopics.FreePages free = null;
         if (count % TopicPage.SLOTS > 0) {
-            free = new TopicTable.FreePages(pages.size(), null);
+            free = new HeapTopics.FreePages(pages.size(), null);
             addPage(count % TopicPage.SLOTS);
         }
         SlotIndex byName = SlotIndex.of(nameHashes, count, owner);
@@ -54,8 +51,7 @@ final class TopicLoader {
             idHashes[slot] = TopicHashes.ofId(page.idMsb(slot), page.idLsb(slot));
         }
         SlotIndex byId = SlotIndex.of(idHashes, count, owner);
-        TopicTable table =
-                new TopicTable(pages, byId, byName, SlotOrder.ascending(count), free, shapes.done(), topicBytes);
+        HeapTopics table = new HeapTopics(pages, byId, byName, SlotOrder.ascending(count), free);
         byId.forEachCollision(slot -> ImageBuilder.require(
                 table.slotOf(table, slot) == slot,
                 "free id for topic",

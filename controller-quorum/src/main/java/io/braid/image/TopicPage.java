@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * of each entry and the end of the last one. An entry holds a topic's id (16 bytes) and name (Latin-1); the entry of a
  * free slot is empty. All other properties come from the topic's {@linkplain TopicShapes shape}.
  *
- * <p>Methods accept a slot number of the {@link TopicTable} and use only its low bits.
+ * <p>Methods accept a slot number of the {@link HeapTopics} and use only its low bits.
  */
 final class TopicPage {
     static final int BITS = 5;
@@ -117,6 +117,16 @@ final class TopicPage {
     String name(int slot) {
         int from = start(slot & MASK) + ID_BYTES;
         return new String(bytes, from, start((slot & MASK) + 1) - from, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Makes the slot's topic the current one of a cursor. */
+    void read(int slot, TopicCursor into) {
+        int from = start(slot & MASK) + ID_BYTES;
+        into.nameLength = start((slot & MASK) + 1) - from;
+        System.arraycopy(bytes, from, into.name, 0, into.nameLength);
+        into.idMsb = idMsb(slot);
+        into.idLsb = idLsb(slot);
+        into.shape = shape(slot);
     }
 
     /** Compares the slot's name with a string, as {@link String#compareTo} does. */

@@ -1,36 +1,36 @@
 package io.braid.image;
 
-import io.braid.image.TopicTable.FreePages;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 /** Derives a {@link TopicTable} from another. Owned by one thread; unusable after {@link #build}. */
 final class TopicTableBuilder {
     private final Object owner = new Object();
-
-    /** Collects the topics while the table starts empty and only receives topics in name order; otherwise null. */
-    private TopicLoader loader;
-
-    /** The current topics. Its shapes are out of date until {@link #build}. */
-    private TopicTable table;
-
+    private final TopicTable from;
+    private final HeapTopicsBuilder heap;
+    private TopicFileSet files;
     /** Null until a topic changes. */
     private TopicShapes shapes;
 
+    /** The ids for the journal, or null if the new table starts a new journal. */
+    private LongStream.Builder changedIds;
+
+    private int changes;
+    private boolean onlyCreations = true;
+    private boolean mirrorStatesChanged;
+
     TopicTableBuilder(TopicTable from) {
-        table = from;
+        this.from = from;
+        heap = new HeapTopicsBuilder(from.heap);
+        files = from.files;
+        changedIds = files.size == 0 ? null : LongStream.builder();
     }
 
-    /** Returns the current topics for lookups by id and name. The result is valid until the next change. */
+    /** Returns the current topics, without their shapes and journal. The result is valid until the next change. */
     TopicTable current() {
-        if (loader != null) {
-            table = loader.finish();
-            loader = null;
-        }
-        return table;
+        return new TopicTable(heap.current(), files, null, null);
     }
 
     /**
@@ -39,102 +39,59 @@ final class TopicTableBuilder {
      * @throws IllegalStateException if its name is invalid, or its name or id is in use; a later call may report the id
      */
     void add(TopicImage topic) {
-        ImageBuilder.require(isStorable(topic.name()), "valid name for topic", topic.name());
-        if (loader == null && shapes == null && table.size() == 0) {
-            loader = new TopicLoader();
-        }
-        if (loader != null && loader.append(topic)) {
-            return;
-        }
-        TopicTable before = current();
+        ImageBuilder.require(TopicHashes.isStorable(topic.name()), "valid name for topic", topic.name());
         ImageBuilder.require(
-                before.slotOf(topic.idMsb(), topic.idLsb()) == TopicTable.NO_SLOT && before.get(topic.name()) == null,
+                files.read(topic.name()) == null && files.read(topic.idMsb(), topic.idLsb()) == null,
                 "free name and id for topic",
                 topic.name());
-        FreePages free = before.free != null ? before.free : new FreePages(before.pages.size(), null);
-        TopicPage page = before.free != null ? before.pages.get(free.page) : TopicPage.EMPTY;
-        int slot = (free.page << TopicPage.BITS) + page.firstFree();
-        int rank = before.rank(topic.name());
-        page = page.with(slot, topic, shapes().add(topic));
-        table = new TopicTable(
-                before.pages.with(free.page, page, owner),
-                before.byId.with(TopicHashes.ofId(topic.idMsb(), topic.idLsb()), slot, owner),
-                before.byName.with(TopicHashes.ofName(topic.name()), slot, owner),
-                before.order.with(rank, slot),
-                page.isFull() ? free.next : free,
-                before.shapes,
-                before.topicBytes + Footprint.of(topic));
+        heap.add(topic, shapes().add(topic));
+        record(topic, true);
+    }
+
+    /** Adds the topics of a file, none of which may exist. */
+    void add(StoredTopics stored) {
+        files = files.with(shapes().add(stored));
+        changedIds = null;
     }
 
     /** Removes a topic that {@link #current} returned. */
     void remove(TopicImage topic) {
-        TopicTable before = current();
-        int slot = before.slotOf(topic.idMsb(), topic.idLsb());
-        int rank = before.rank(topic.name());
-        int index = slot >>> TopicPage.BITS;
-        TopicPage page = before.page(slot);
         shapes().remove(topic);
-        table = new TopicTable(
-                before.pages.with(index, page.without(slot), owner),
-                before.byId.without(TopicHashes.ofId(topic.idMsb(), topic.idLsb()), slot, owner),
-                before.byName.without(TopicHashes.ofName(topic.name()), slot, owner),
-                before.order.without(rank),
-                page.isFull() ? new FreePages(index, before.free) : before.free,
-                before.shapes,
-                before.topicBytes - Footprint.of(topic));
+        if (!heap.remove(topic)) {
+            files = files.without(topic, owner);
+        }
+        record(topic, false);
     }
 
     /** Replaces a topic with one that has the same id and name. */
     void replace(TopicImage old, TopicImage now) {
-        TopicTable before = current();
-        int slot = before.slotOf(old.idMsb(), old.idLsb());
         shapes().remove(old);
-        TopicPage page = before.page(slot).with(slot, now, shapes().add(now));
-        table = new TopicTable(
-                before.pages.with(slot >>> TopicPage.BITS, page, owner),
-                before.byId,
-                before.byName,
-                before.order,
-                before.free,
-                before.shapes,
-                before.topicBytes - Footprint.of(old) + Footprint.of(now));
+        TopicImage shape = shapes().add(now);
+        if (!heap.replace(now, shape)) {
+            files = files.without(old, owner);
+            heap.add(now, shape);
+        }
+        record(now, false);
     }
 
     /**
-     * Replaces the mirror state of the topics with a prefix. The function runs once per shape, and returns empty to keep the
-     * state. A topic costs only one reference in its page.
+     * Replaces the mirror state of the topics with a prefix that have one, which are all on the heap. The function runs once per
+     * shape, and returns empty to keep the state.
      */
     void replaceMirrors(String prefix, Function<TopicImage, Optional<TopicMirror>> newMirror) {
-        TopicTable before = current();
-        int[] slotsByPage = new int[before.pages.size()];
-        before.order
-                .iterator(before.rank(prefix), before.rank(prefix + Character.MAX_VALUE))
-                .forEachRemaining((int slot) -> slotsByPage[slot >>> TopicPage.BITS] |= TopicPage.bit(slot));
         IdentityHashMap<TopicImage, Successor> successors = new IdentityHashMap<>();
         Function<TopicImage, Successor> create = shape -> new Successor(
-                shapes().add(newMirror.apply(shape).map(shape::withMirror).orElse(shape)));
-        UnaryOperator<TopicImage> newShape = shape -> {
+                shapes().count(newMirror.apply(shape).map(shape::withMirror).orElse(shape), 1));
+        heap.replaceMirrors(prefix, shape -> {
             Successor successor = successors.computeIfAbsent(shape, create);
             successor.topics++;
             return successor.shape;
-        };
-        PageArray<TopicPage> pages = before.pages;
-        for (int index = 0; index < slotsByPage.length; index++) {
-            if (slotsByPage[index] != 0) {
-                pages = pages.with(index, pages.get(index).withMirrorStates(slotsByPage[index], newShape), owner);
-            }
-        }
-        long topicBytes = before.topicBytes;
-        for (Map.Entry<TopicImage, Successor> entry : successors.entrySet()) {
-            TopicImage old = entry.getKey();
-            Successor successor = entry.getValue();
-            shapes().count(successor.shape, successor.topics - 1); // adding the shape counted the first topic
+        });
+        successors.forEach((old, successor) -> {
+            shapes().count(successor.shape, successor.topics - 1); // creating the successor counted the first topic
             shapes().count(old, -successor.topics);
-            topicBytes += (long) successor.topics
-                    * (Footprint.of(successor.shape.withIdentity(old.idMsb(), old.idLsb(), old.name()))
-                            - Footprint.of(old));
-        }
-        table = new TopicTable(pages, before.byId, before.byName, before.order, before.free, before.shapes, topicBytes);
+        });
+        mirrorStatesChanged |= !successors.isEmpty();
     }
 
     /** The shape that replaces another one, and the number of topics that have switched to it. */
@@ -148,28 +105,28 @@ final class TopicTableBuilder {
     }
 
     TopicTable build() {
-        TopicTable last = current();
-        if (last.size() == 0) {
-            return TopicTable.EMPTY;
+        if (shapes == null) {
+            return from;
         }
-        return shapes == null
-                ? last
-                : new TopicTable(
-                        last.pages, last.byId, last.byName, last.order, last.free, shapes.done(), last.topicBytes);
+        TopicJournal journal = changedIds == null
+                ? new TopicJournal()
+                : from.journal.then(changedIds.build().toArray(), onlyCreations, mirrorStatesChanged);
+        return new TopicTable(heap.build(), files, shapes.done(), journal);
+    }
+
+    private void record(TopicImage topic, boolean isCreation) {
+        onlyCreations &= isCreation;
+        if (++changes > TopicJournal.CAPACITY) {
+            changedIds = null;
+        } else if (changedIds != null) {
+            changedIds.add(topic.idMsb()).add(topic.idLsb());
+        }
     }
 
     private TopicShapes shapes() {
         if (shapes == null) {
-            shapes = new TopicShapes(table.shapes);
+            shapes = new TopicShapes(from.shapes);
         }
         return shapes;
-    }
-
-    private static boolean isStorable(String name) {
-        int bits = 0;
-        for (int i = 0; i < name.length(); i++) {
-            bits |= name.charAt(i);
-        }
-        return bits <= 0xFF && name.length() <= TopicHashes.MAX_NAME_LENGTH;
     }
 }

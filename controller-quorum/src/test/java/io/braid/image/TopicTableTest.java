@@ -9,6 +9,7 @@ import io.braid.image.MetadataRecord.PartitionsAdded;
 import io.braid.image.MetadataRecord.TopicConfigsChanged;
 import io.braid.image.MetadataRecord.TopicCreated;
 import io.braid.image.MetadataRecord.TopicDeleted;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -59,6 +60,49 @@ class TopicTableTest {
     }
 
     @Test
+    void agreesWithModelAcrossFlushesMergesAndReopening() throws IOException {
+        TopicCache cache = new TopicCache(100_000);
+        List<MetadataRecord> limit = List.of(new ConfigsChanged(
+                ClusterImage.TOPIC_PREFIX_RESOURCE, "t1", Configs.of(Map.of(TopicLimits.TOPICS, "1000000"))));
+        ClusterImage start = Rewrites.NEW_CLUSTER.apply(1, limit);
+        ClusterImage image = start;
+        ClusterImage onHeap = start;
+        int merges = 0;
+        int[][] phases = {{1, 100}, {3, 70}, {40, 90}, {2_500, 100}, {300, 50}, {1_800, 0}, {50, 80}};
+        for (int[] phase : phases) {
+            ClusterImage before = image;
+            TreeMap<String, TopicImage> modelBefore = new TreeMap<>(model);
+            for (int step = 0; step < 14; step++) {
+                Optional<TopicRewrite> merge = TopicRewrite.merge(image);
+                List<MetadataRecord> records = changes(phase[0], phase[1]);
+                onHeap = onHeap.apply(1, records);
+                image = image.apply(1, records);
+                image = random.nextInt(4) == 0 ? image : Rewrites.flush(image, cache);
+                image = Rewrites.apply(merge, image, cache);
+                merges += merge.isPresent() ? 1 : 0;
+            }
+            ImageBuilder builder = start.edit();
+            image.heapTopics().forEach(topic -> builder.apply(List.of(new TopicCreated(topic))));
+            image.storedTopics()
+                    .forEach(part -> builder.addStored(StoredTopics.of(
+                            part.file(), part.shapes(), part.counts(), part.removed(), part.nameBytes())));
+            ClusterImage reopened = builder.build(1);
+
+            for (ClusterImage copy : List.of(image, reopened)) {
+                assertThat(copy).isEqualTo(onHeap);
+                assertThat(copy.topics.shapes.storableBytes()).isEqualTo(onHeap.topics.shapes.storableBytes());
+                assertThat(copy.topicLimits().of("t1"))
+                        .isEqualTo(onHeap.topicLimits().of("t1"));
+                assertHolds(copy, model);
+                assertChanges(copy.changesSince(before), modelBefore);
+            }
+            assertHolds(before, modelBefore);
+            image = random.nextBoolean() ? image : reopened;
+        }
+        assertThat(merges).isGreaterThan(10);
+    }
+
+    @Test
     void snapshotOfEqualTopicsSharesTheTable() {
         ClusterImage image = ClusterImage.EMPTY.apply(1, changes(200, 100));
 
@@ -72,18 +116,22 @@ class TopicTableTest {
             image = image.apply(1, changes(100, 0)).apply(1, changes(500 - model.size(), 100));
         }
 
-        assertThat(image.topics.pages.size()).isLessThanOrEqualTo(500 / TopicPage.SLOTS + 1);
+        assertThat(image.topics.heap.pages.size()).isLessThanOrEqualTo(500 / TopicPage.SLOTS + 1);
     }
 
     @Test
-    void findsTopicsWithEqualHashes() {
+    void findsTopicsWithEqualHashes() throws IOException {
         TopicImage dot = topic(new Uuid(0, 7), "a.b");
         TopicImage underscore = topic(new Uuid(1, 7 ^ 0x9E3779B97F4A7C15L), "a_b");
-        ClusterImage image = ClusterImage.EMPTY.apply(1, List.of(new TopicCreated(dot), new TopicCreated(underscore)));
+        ClusterImage onHeap =
+                Rewrites.NEW_CLUSTER.apply(1, List.of(new TopicCreated(dot), new TopicCreated(underscore)));
 
-        assertHolds(image, new TreeMap<>(Map.of("a.b", dot, "a_b", underscore)));
-        assertThat(image.topicCollidingWith("a_b")).contains(dot);
-        assertThat(image.topicCollidingWith("a-b")).isEmpty();
+        for (ClusterImage image : List.of(onHeap, Rewrites.flush(onHeap, new TopicCache(0)))) {
+
+            assertHolds(image, new TreeMap<>(Map.of("a.b", dot, "a_b", underscore)));
+            assertThat(image.topicCollidingWith("a_b")).contains(dot);
+            assertThat(image.topicCollidingWith("a-b")).isEmpty();
+        }
     }
 
     @Test
@@ -149,7 +197,12 @@ class TopicTableTest {
 
     private static void assertHolds(ClusterImage image, SortedMap<String, TopicImage> expected) {
         List<TopicImage> all = List.copyOf(expected.values());
-        assertThat(image.topicsWithPrefix("")).isEqualTo(all);
+        List<TopicImage> listed = image.topicsWithPrefix("");
+        assertThat(listed).isEqualTo(all);
+        for (int from = all.size() - 1; from >= 0; from -= 1 + all.size() / 50) {
+            assertThat(listed.get(from)).isEqualTo(all.get(from));
+            assertThat(listed.subList(from, all.size()).iterator().next()).isEqualTo(all.get(from));
+        }
         assertThat(image.partitionCount())
                 .isEqualTo(all.stream().mapToLong(TopicImage::partitionCount).sum());
         assertThat(all)

@@ -113,7 +113,9 @@ class ArchitectureTest {
             "SortedIndexBuilder",
             "SegmentIndex",
             "SegmentIndexBuilder",
-            "SegmentIndexWriter");
+            "SegmentIndexWriter",
+            "TopicFileWriter",
+            "TopicRewrite");
 
     private static final DescribedPredicate<JavaClass> CORE = resideInAnyPackage(
                     "io.braid.image..",

@@ -212,8 +212,11 @@ class CompactedTopicTest {
             send(producer, 0, "key", "old");
             send(producer, 0, "key", "new");
 
-            AlterConfigOp shorten = new AlterConfigOp(new ConfigEntry("log.cleaner.backoff.ms", "50"), AlterConfigOp.OpType.SET);
-            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(shorten))).all().get();
+            AlterConfigOp shorten =
+                    new AlterConfigOp(new ConfigEntry("log.cleaner.backoff.ms", "50"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(shorten)))
+                    .all()
+                    .get();
 
             awaitLong("the partition is compacted").until(() -> read(node, 0).size() == 1);
         }
