@@ -12,8 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -234,6 +236,11 @@ public final class ClusterImage {
         return TopicRange.of(List.of(topics.heap), "", "", TopicCursor::topic);
     }
 
+    /** Returns the names of {@link #heapTopics}, which include all mirrored topics and views. */
+    public List<String> heapTopicNames() {
+        return TopicRange.of(List.of(topics.heap), "", "", TopicCursor::name);
+    }
+
     ClusterImage withTopics(TopicTable equal) {
         return new ImageBuilder(this, equal).build(version);
     }
@@ -308,6 +315,16 @@ public final class ClusterImage {
         long[] sum = {0};
         topics.shapes.uses().forEach(use -> sum[0] += use.topics() * value.applyAsLong(use.shape()));
         return sum[0];
+    }
+
+    /** Like {@link #forEachTopicShape}, with the number of topics that have each shape. */
+    public void countTopicShapes(ObjIntConsumer<TopicImage> action) {
+        topics.shapes.uses().forEach(use -> action.accept(use.shape(), use.topics()));
+    }
+
+    /** Returns all topics that pass a test like that of {@link #firstTopicWithShape}, in name order. */
+    public Stream<TopicImage> topicsWithShape(Predicate<TopicImage> test) {
+        return topics.withShape(test);
     }
 
     /** Like {@link #firstTopicWithShape}, but returns whether a scope has such a topic. */

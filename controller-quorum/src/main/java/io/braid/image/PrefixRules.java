@@ -3,7 +3,10 @@ package io.braid.image;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The prefix rules of the cluster. A rule holds configs for all topics whose names start with a prefix. For each key,
@@ -65,6 +68,23 @@ public final class PrefixRules {
 
     public void forEach(Consumer<Rule> action) {
         rules.forEach(action);
+    }
+
+    /** Returns the sorted prefixes of the rules whose configs pass a test, omitting each prefix that another one includes. */
+    public List<String> outermostPrefixes(Predicate<Configs> test) {
+        Set<String> sorted = new TreeSet<>();
+        rules.forEach(rule -> {
+            if (test.test(rule.settings())) {
+                sorted.add(rule.prefix());
+            }
+        });
+        List<String> outermost = new ArrayList<>();
+        for (String prefix : sorted) {
+            if (outermost.isEmpty() || !prefix.startsWith(outermost.get(outermost.size() - 1))) {
+                outermost.add(prefix);
+            }
+        }
+        return outermost;
     }
 
     /** Replaces the configs for a prefix. Empty configs remove the rule. */

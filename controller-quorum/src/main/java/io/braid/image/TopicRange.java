@@ -6,6 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.RandomAccess;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -13,7 +16,7 @@ import java.util.stream.IntStream;
  * An immutable list over a range of a table's topics in name order. Each access creates the element. Finding an index takes a
  * search in all parts of the table, so {@link #get} continues from its previous index if that is near. Thread-safe.
  */
-final class TopicRange<T> extends AbstractList<T> {
+final class TopicRange<T> extends AbstractList<T> implements RandomAccess {
     private static final int MAX_SKIPPED_PER_FILE = 512;
 
     private final List<SortedTopics> parts;
@@ -91,6 +94,11 @@ final class TopicRange<T> extends AbstractList<T> {
                 return element.apply(own);
             }
         };
+    }
+
+    @Override
+    public Spliterator<T> spliterator() {
+        return Spliterators.spliterator(this, Spliterator.ORDERED);
     }
 
     private TopicCursor cursorBefore(int index) {

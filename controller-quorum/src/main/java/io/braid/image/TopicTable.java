@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -96,19 +97,9 @@ final class TopicTable {
 
     /** See {@link ClusterImage#firstTopicWithShape}. Reads only the files that have a passing shape. */
     TopicImage firstWithShape(String prefix, Predicate<TopicImage> test) {
-        Set<TopicImage> passing = Collections.newSetFromMap(new IdentityHashMap<>());
-        shapes.uses().forEach(use -> {
-            if (test.test(use.shape())) {
-                passing.add(use.shape());
-            }
-        });
+        Set<TopicImage> passing = shapesPassing(test);
         List<TopicImage> found = new ArrayList<>();
-        for (SortedTopics part : parts()) {
-            if (passing.isEmpty()
-                    || (part instanceof StoredTopics stored
-                            && stored.uses().noneMatch(use -> passing.contains(use.shape())))) {
-                continue;
-            }
+        for (SortedTopics part : partsWith(passing)) {
             int end = found.isEmpty()
                     ? part.endOf(prefix)
                     : part.rowsBefore(first(found).name());
@@ -121,6 +112,33 @@ final class TopicTable {
             }
         }
         return first(found);
+    }
+
+    /** Like {@link #firstWithShape}, for all passing topics. */
+    Stream<TopicImage> withShape(Predicate<TopicImage> test) {
+        Set<TopicImage> passing = shapesPassing(test);
+        return TopicRange.of(
+                        partsWith(passing), "", "", cursor -> passing.contains(cursor.shape) ? cursor.topic() : null)
+                .stream()
+                .filter(Objects::nonNull);
+    }
+
+    private Set<TopicImage> shapesPassing(Predicate<TopicImage> test) {
+        Set<TopicImage> passing = Collections.newSetFromMap(new IdentityHashMap<>());
+        shapes.uses().forEach(use -> {
+            if (test.test(use.shape())) {
+                passing.add(use.shape());
+            }
+        });
+        return passing;
+    }
+
+    private List<SortedTopics> partsWith(Set<TopicImage> wanted) {
+        return parts().stream()
+                .filter(part -> part instanceof StoredTopics stored
+                        ? stored.uses().anyMatch(use -> wanted.contains(use.shape()))
+                        : !wanted.isEmpty())
+                .toList();
     }
 
     /** Returns whether both tables hold equal topics. */

@@ -220,6 +220,10 @@ class TopicTableTest {
         assertThat(image.topicNames("t1", "t15"))
                 .isEqualTo(List.copyOf(expected.subMap("t15", "t2").keySet()));
         assertThat(image.topicNames("t1", "u")).isEmpty();
+        assertThat(image.topicsWithShape(topic -> topic.partitionCount() > 1).toList())
+                .isEqualTo(
+                        all.stream().filter(topic -> topic.partitionCount() > 1).toList());
+        assertThat(image.topicsWithShape(topic -> false)).isEmpty();
         assertThat(image.firstTopicWithShape("t2", topic -> topic.partitionCount() > 1))
                 .isEqualTo(expected.subMap("t2", "t3").values().stream()
                         .filter(topic -> topic.partitionCount() > 1)

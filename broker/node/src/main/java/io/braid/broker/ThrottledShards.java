@@ -15,6 +15,8 @@ import java.util.Set;
  * one log, so naming one of its partitions throttles all of them. Pure; owned by the thread that applies images.
  */
 final class ThrottledShards {
+    private static final String KEY = TopicKeys.FOLLOWER_THROTTLED_REPLICAS.name();
+
     private final int brokerId;
     /** The number of entries that name each shard, by shard id. */
     private final Map<Integer, Integer> entries = new HashMap<>();
@@ -31,8 +33,7 @@ final class ThrottledShards {
         ClusterImage before = counted;
         counted = image;
         if (image.prefixRules() != before.prefixRules() || before == ClusterImage.EMPTY) {
-            entries.clear();
-            image.forEachTopic(topic -> count(image, topic, 1));
+            recount(image);
         } else if (image != before) {
             ImageChanges changes = image.changesSince(before);
             changes.topicsDeleted().forEach(topic -> count(before, topic, -1));
@@ -45,8 +46,22 @@ final class ThrottledShards {
         return Set.copyOf(entries.keySet());
     }
 
+    /** Reads only the topics that may inherit the config from a rule. */
+    private void recount(ClusterImage image) {
+        entries.clear();
+        image.countTopicShapes((shape, topics) -> count(shape, shape.configs().get(KEY), topics));
+        for (String prefix : image.prefixRules().outermostPrefixes(rule -> rule.containsKey(KEY))) {
+            image.topicsWithPrefix(prefix).stream()
+                    .filter(topic -> !topic.configs().containsKey(KEY))
+                    .forEach(topic -> count(image, topic, 1));
+        }
+    }
+
     private void count(ClusterImage image, TopicImage topic, int change) {
-        String replicas = image.settings(topic).get(TopicKeys.FOLLOWER_THROTTLED_REPLICAS.name());
+        count(topic, image.settings(topic).get(KEY), change);
+    }
+
+    private void count(TopicImage topic, String replicas, int change) {
         if (replicas != null) {
             for (int shardId : namedShards(topic, replicas)) {
                 entries.merge(shardId, change, (old, added) -> old + added == 0 ? null : old + added);
@@ -73,7 +88,7 @@ final class ThrottledShards {
         return shardIds;
     }
 
-    /** Releases the image that was scanned last. The next call to {@link #in} scans all topics. */
+    /** Releases the image that was scanned last. The next call to {@link #in} starts over. */
     void reset() {
         entries.clear();
         counted = ClusterImage.EMPTY;

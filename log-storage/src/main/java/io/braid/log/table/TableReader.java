@@ -5,6 +5,7 @@ import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
 import io.braid.log.state.StateSource;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.agrona.collections.IntArrayList;
@@ -76,20 +77,34 @@ public final class TableReader implements AutoCloseable {
         }
     }
 
-    /** Visits each topic that has partitions at least once. Reads a few blocks per topic, however large it is. */
-    public void forEachTopic(Consumer<Uuid> visitor) throws IOException {
+    /** Visits each topic that has cached partitions. All other topics are in the runs. */
+    public void forEachCachedTopic(Consumer<Uuid> visitor) {
         PartitionTableSnapshot cached = tables.partitions;
         cached.forEach(row -> {
             if (cached.isFirstOfTopic(row)) {
                 visitor.accept(new Uuid(cached.topicIdMsb(row), cached.topicIdLsb(row)));
             }
         });
+    }
+
+    /**
+     * Visits up to {@code limit} topics of the runs, in unsigned order of their ids. Reads a few blocks per topic, however
+     * large it is.
+     *
+     * @return the id from which to continue, or empty at the end
+     */
+    public Optional<Uuid> forEachStoredTopic(Uuid from, int limit, Consumer<Uuid> visitor) throws IOException {
         try (StateReader reader = stored.runs().reader()) {
-            StateSource source = reader.scan(new StateKey());
+            int left = limit;
+            StateSource source =
+                    reader.scan(key.set(from.getMostSignificantBits(), from.getLeastSignificantBits(), 0, 0));
             while (source.next()) {
                 long idMsb = source.key().part(0);
                 long idLsb = source.key().part(1);
                 if (source.value() != null) {
+                    if (left-- == 0) {
+                        return Optional.of(new Uuid(idMsb, idLsb));
+                    }
                     if (!stored.isDeleted(idMsb, idLsb)) {
                         visitor.accept(new Uuid(idMsb, idLsb));
                     }
@@ -97,6 +112,7 @@ public final class TableReader implements AutoCloseable {
                 }
             }
         }
+        return Optional.empty();
     }
 
     /** Visits a partition's producers that have not expired, by ascending id. The visitor must not use this reader. */

@@ -56,7 +56,9 @@ public final class ListConfigResourcesHandler
             addRules(response, metadata.image());
         }
         if (types.contains(ConfigResource.Type.TOPIC)) {
-            metadata.image().topicNames("", "").forEach(name -> memory.charge(ROW_BYTES + name.length()));
+            List<String> names = metadata.image().topicNames("", "");
+            memory.charge((long) ROW_BYTES * names.size()); // Rejects a very long list without reading it.
+            names.forEach(name -> memory.charge(name.length()));
         }
         types.forEach(type -> add(response, metadata.image(), type));
         return CompletableFuture.completedFuture(response);

@@ -152,12 +152,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                 : () -> names.stream()
                         .map(name -> view.image().topic(name).orElseThrow())
                         .iterator();
-        BitSet shown = new BitSet(names.size());
-        int index = 0;
-        for (String name : names) {
-            shown.set(index++, authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name));
-        }
-        memory.charge(names.size() / Byte.SIZE);
+        BitSet shown = describable(caller, names, memory);
         Iterable<TopicImage> visible = () -> select(all, shown, topic -> topic);
         int maxPartitions = maxPartitions(visible, view, version, memory);
         boolean operations = wantsOperations(version, request);
@@ -165,6 +160,26 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                 frame(caller, version, request, view),
                 shown.cardinality(),
                 () -> select(all, shown, topic -> describe(caller, version, operations, view, topic, maxPartitions)));
+    }
+
+    /** Returns the indexes of the names that the caller may describe, and fails as soon as they cannot fit. */
+    private BitSet describable(Caller caller, List<String> names, ResponseMemory memory) {
+        Authorizer quiet = authorizer.quietly();
+        long room = MetadataSize.maxTopics(memory.maxWireBytes());
+        if (names.size() > room && quiet.allowsOnPrefix(caller, AclOperation.DESCRIBE, ResourceType.TOPIC, "")) {
+            throw memory.rejectAsTooLarge();
+        }
+        memory.charge(names.size() / Byte.SIZE);
+        BitSet shown = new BitSet(names.size());
+        int index = 0;
+        for (String name : names) {
+            boolean allowed = quiet.allowsOnTopic(caller, AclOperation.DESCRIBE, name);
+            if (allowed && --room < 0) {
+                throw memory.rejectAsTooLarge();
+            }
+            shown.set(index++, allowed);
+        }
+        return shown;
     }
 
     /** Maps the topics at the set indexes, one at a time. */

@@ -9,6 +9,11 @@ final class MetadataSize {
 
     private MetadataSize() {}
 
+    /** Returns a number of topics that no response of this size exceeds. */
+    static long maxTopics(long maxBytes) {
+        return maxBytes / TOPIC_BYTES;
+    }
+
     /**
      * Returns the largest partition count that a topic may have for the response to fit; larger topics get an error
      * instead of partitions. The limit is lowered by powers of two, so the result does not depend on the order of the

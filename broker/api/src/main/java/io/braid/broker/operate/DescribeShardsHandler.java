@@ -8,15 +8,15 @@ import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -70,25 +70,16 @@ public final class DescribeShardsHandler implements RespondingHandler<DescribeSh
     }
 
     private List<PoolTopics> topics(Caller caller, ClusterImage image, Set<Integer> wanted) {
-        Map<Integer, Integer> counts = new TreeMap<>();
-        Map<Integer, TreeSet<String>> names = new TreeMap<>();
-        image.forEachTopic(topic -> {
-            Set<Integer> pools = topic.poolIds();
-            pools.retainAll(wanted);
-            for (int pool : pools) {
-                counts.merge(pool, 1, Integer::sum);
-                if (authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, topic.name())) {
-                    TreeSet<String> first = names.computeIfAbsent(pool, id -> new TreeSet<>());
-                    first.add(topic.name());
-                    if (first.size() > MAX_NAMES) {
-                        first.pollLast();
-                    }
-                }
-            }
-        });
         List<PoolTopics> topics = new ArrayList<>();
-        counts.forEach((pool, count) ->
-                topics.add(new PoolTopics(pool, count, List.copyOf(names.getOrDefault(pool, new TreeSet<>())))));
+        for (int pool : new TreeSet<>(wanted)) {
+            Predicate<TopicImage> inPool = shape -> shape.poolIds().contains(pool);
+            List<String> names = image.topicsWithShape(inPool)
+                    .map(TopicImage::name)
+                    .filter(name -> authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE, name))
+                    .limit(MAX_NAMES)
+                    .toList();
+            topics.add(new PoolTopics(pool, (int) image.sumOverTopics(shape -> inPool.test(shape) ? 1 : 0), names));
+        }
         return topics;
     }
 

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
@@ -118,7 +119,8 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
         if (outcomes.isEmpty()) {
             return response;
         }
-        metadata.image().forEachTopic(topic -> {
+        Predicate<TopicImage> elected = shape -> shape.shardIds().stream().anyMatch(outcomes::containsKey);
+        metadata.image().topicsWithShape(elected).forEach(topic -> {
             ReplicaElectionResult result = new ReplicaElectionResult().setTopic(topic.name());
             for (int partition = 0; partition < topic.partitionCount(); partition++) {
                 ApiError outcome = outcomes.get(topic.shardOf(partition));

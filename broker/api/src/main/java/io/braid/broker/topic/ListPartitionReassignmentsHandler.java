@@ -32,6 +32,9 @@ public final class ListPartitionReassignmentsHandler
     /** The same for a partition that moves alone, which has separate lists. */
     private static final int MOVE_BYTES = 220;
 
+    /** The same for a topic, without the characters of its name. */
+    private static final int TOPIC_BYTES = 140;
+
     private final MetadataSource metadata;
     private final Executor background;
 
@@ -67,7 +70,8 @@ public final class ListPartitionReassignmentsHandler
                 }
             }
         } else if (request.topics() == null) {
-            image.forEachTopic(topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
+            image.topicsWithShape(shape -> mayMove(image, shape))
+                    .forEach(topic -> add(image, topic, IntStream.range(0, topic.partitionCount()), topics, memory));
         } else {
             for (ListPartitionReassignmentsTopics requested : request.topics()) {
                 image.topic(requested.name())
@@ -84,6 +88,13 @@ public final class ListPartitionReassignmentsHandler
         return new ListPartitionReassignmentsResponseData()
                 .setErrorMessage(null)
                 .setTopics(topics);
+    }
+
+    private static boolean mayMove(ClusterImage image, TopicImage topic) {
+        return topic.relocations().activeCount() > 0
+                || topic.shardIds().stream()
+                        .anyMatch(
+                                id -> image.shard(id).filter(ShardImage::moving).isPresent());
     }
 
     private static OngoingPartitionReassignment between(List<Integer> from, List<Integer> to) {
@@ -122,6 +133,7 @@ public final class ListPartitionReassignmentsHandler
             }
         });
         if (!moving.isEmpty()) {
+            memory.charge(TOPIC_BYTES + topic.name().length());
             topics.add(new OngoingTopicReassignment().setName(topic.name()).setPartitions(moving));
         }
     }

@@ -32,8 +32,12 @@ public final class TopicSettingsCache {
     }
 
     public TopicSettings of(ClusterImage image, TopicImage topic) {
+        return withOverrides(image, image.settings(topic));
+    }
+
+    /** Returns the broker's defaults with the configs of a topic or a rule applied. */
+    public TopicSettings withOverrides(ClusterImage image, Configs overrides) {
         Generation generation = generation(image);
-        Configs overrides = image.settings(topic);
         TopicSettings known = generation.byOverrides().get(overrides);
         if (known == null) {
             known = topics.settings(overrides, generation.dynamic());

@@ -1,5 +1,6 @@
 package io.braid.broker.operator;
 
+import io.braid.broker.config.TopicKeys;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /** Decides whether a broker can be stopped without affecting availability. Pure. */
@@ -63,14 +65,20 @@ public final class RestartCheck {
     /** Returns the highest min.insync.replicas among the topics of each pool. */
     private Map<Integer, Integer> minInSyncOfPools(ToIntFunction<TopicImage> minInSync) {
         Map<Integer, Integer> greatest = new HashMap<>();
-        image.forEachTopic(topic -> {
+        Consumer<TopicImage> add = topic -> {
             if (topic.isQueueState()) {
                 return; // It spans all pools, but has state only for their other topics.
             }
             int min = minInSync.applyAsInt(topic);
             topic.poolIds().forEach(pool -> greatest.merge(pool, min, Math::max));
             topic.relocations().forEachShard(id -> greatest.merge(ShardImage.poolId(id), min, Math::max));
-        });
+        };
+        String key = TopicKeys.MIN_INSYNC_REPLICAS.name();
+        if (image.prefixRules().outermostPrefixes(rule -> rule.containsKey(key)).isEmpty()) {
+            image.forEachTopicShape(add);
+        } else {
+            image.forEachTopic(add); // A rule makes the value depend on the name.
+        }
         return greatest;
     }
 

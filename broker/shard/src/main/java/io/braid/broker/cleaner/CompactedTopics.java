@@ -4,6 +4,7 @@ import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
 import io.braid.image.ImageChanges;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
@@ -12,6 +13,7 @@ import io.braid.log.compact.Original;
 import io.braid.log.compact.TopicCompaction;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -57,10 +59,14 @@ public final class CompactedTopics implements CompactionPolicy {
         };
     }
 
+    /** Reads no topics. An override may cancel a rule or a default, in which case the cleaner only finds no work. */
     private static CompactedTopics ofAll(ClusterImage image, TopicSettingsCache settings) {
-        boolean[] any = {false};
-        image.forEachTopic(topic -> any[0] = any[0] || isCompacted(image, settings, topic));
-        return new CompactedTopics(image, settings, image.version(), any[0]);
+        Predicate<Configs> compacts =
+                configs -> settings.withOverrides(image, configs).compact();
+        boolean any = image.sumOverTopics(shape -> !shape.internal() && compacts.test(shape.configs()) ? 1 : 0) > 0
+                || image.prefixRules().outermostPrefixes(compacts).stream()
+                        .anyMatch(prefix -> !image.topicNames(prefix, "").isEmpty());
+        return new CompactedTopics(image, settings, image.version(), any);
     }
 
     private CompactedTopics next(ClusterImage now) {

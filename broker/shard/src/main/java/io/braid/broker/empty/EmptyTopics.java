@@ -31,7 +31,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -239,7 +238,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
     private List<Due> scan(ClusterImage image, long nowMs) {
         Scan look = new Scan(image, nowMs);
         long count = 0;
-        for (String prefix : prefixesToScan(image.prefixRules())) {
+        for (String prefix : image.prefixRules().outermostPrefixes(rule -> retentionMs(rule) < Long.MAX_VALUE)) {
             for (TopicImage topic : image.topicsWithPrefix(prefix)) {
                 count++;
                 if (retentionMs(image, topic) < Long.MAX_VALUE) {
@@ -251,23 +250,6 @@ public final class EmptyTopics implements AutoCloseable, Component {
         look.finish();
         seen = look.now;
         return look.due;
-    }
-
-    /** Returns the prefixes of the rules that delete empty topics, except those that another one includes. */
-    private static List<String> prefixesToScan(PrefixRules rules) {
-        Set<String> sorted = new TreeSet<>();
-        rules.forEach(rule -> {
-            if (retentionMs(rule.settings()) < Long.MAX_VALUE) {
-                sorted.add(rule.prefix());
-            }
-        });
-        List<String> outermost = new ArrayList<>();
-        for (String prefix : sorted) {
-            if (outermost.isEmpty() || !prefix.startsWith(outermost.get(outermost.size() - 1))) {
-                outermost.add(prefix);
-            }
-        }
-        return outermost;
     }
 
     /**

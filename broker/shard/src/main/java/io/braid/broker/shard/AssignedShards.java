@@ -164,7 +164,7 @@ final class AssignedShards {
                 // The metadata image that contains the election shows every earlier topic deletion, and every topic
                 // with data from earlier epochs. This must run before the first append of the new epoch, whose topic
                 // may be newer than the image.
-                host.deletions().deleteTopicsMissingIn(image);
+                host.sweep().start(image);
             }
         });
         following.onAssignment(before, now);
@@ -202,7 +202,7 @@ final class AssignedShards {
                 host.thread().submitBlocking(nowMs -> {
                     // Within an epoch, the log may hold topics that are newer than the image.
                     if (!host.assignAfter(previous, now, nowMs)) {
-                        host.deletions().deleteTopicsMissingIn(image);
+                        host.sweep().start(image);
                     }
                     if (host.leaderEpoch() == now.leaderEpoch()) {
                         leading.put(host.shardId(), now.leaderEpoch());

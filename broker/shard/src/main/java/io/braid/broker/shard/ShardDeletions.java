@@ -2,16 +2,11 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
-import io.braid.image.ClusterImage;
 import io.braid.log.disk.LogFullException;
-import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
-import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -35,7 +30,6 @@ final class ShardDeletions {
     private final ShardReplica replica;
     private final RetentionChecks checks;
     private final ShardRetention retention;
-    private final Executor background;
 
     ShardDeletions(
             TransactionParticipant.Host host,
@@ -48,7 +42,6 @@ final class ShardDeletions {
         this.replica = replica;
         this.checks = checks;
         this.retention = new ShardRetention(host, log, replica, checks, background);
-        this.background = background;
     }
 
     /**
@@ -114,36 +107,6 @@ final class ShardDeletions {
         } catch (IOException | RuntimeException e) {
             host.goOffline(e);
         }
-    }
-
-    /**
-     * Deletes the data of every topic that is missing from the image. The image must show this broker as the leader.
-     */
-    void deleteTopicsMissingIn(ClusterImage image) {
-        if (host.leaderEpoch() < 0 || log.partitions().size() == 0) {
-            return;
-        }
-        TableReader partitions;
-        try {
-            partitions = log.tableSnapshot().reader();
-        } catch (SegmentDeletedException e) {
-            return; // the log is closed
-        }
-        background.execute(() -> {
-            Set<Uuid> missing = new LinkedHashSet<>();
-            try (partitions) {
-                partitions.forEachTopic(topic -> {
-                    if (image.topic(topic).isEmpty()) {
-                        missing.add(topic);
-                    }
-                });
-            } catch (IOException e) {
-                LOG.warn("event=deleted_topic_scan_failed shard={}", host.shardId(), e);
-            }
-            if (!missing.isEmpty()) {
-                host.submit(later -> deleteTopics(missing.iterator(), later));
-            }
-        });
     }
 
     /** Starts a retention check; see {@link ShardRetention}. */

@@ -70,6 +70,7 @@ final class ShardHost implements TransactionParticipant.Host {
     private final OpenTransactionLimit.Account openTransactions;
     private final TransactionParticipant transactions;
     private final ShardDeletions deletions;
+    private final DeletedTopicSweep sweep;
     private final ClosedTopics closed;
     private final CopiedPartitions copies;
     private final ShardMoves moves;
@@ -106,6 +107,8 @@ final class ShardHost implements TransactionParticipant.Host {
         replica.limitTransactions(openTransactions);
         this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
         this.deletions = new ShardDeletions(this, store, replica, log.retentionChecks(), context.background());
+        this.sweep = new DeletedTopicSweep(
+                this, store, () -> context.moves().get().image(), context.background(), deletions);
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
         this.appends = new ShardAppends(this, replica, transactions, closed, context.counters());
@@ -183,6 +186,10 @@ final class ShardHost implements TransactionParticipant.Host {
 
     ShardDeletions deletions() {
         return deletions;
+    }
+
+    DeletedTopicSweep sweep() {
+        return sweep;
     }
 
     ShardArchiving archive() {
@@ -511,6 +518,7 @@ final class ShardHost implements TransactionParticipant.Host {
             awaitsRebuild = log.stateIsCorrupt() && !withdrawal.isPending();
         } else {
             replica.tick(nowMs);
+            sweep.tick(nowMs);
             inSync.propose(nowMs);
             appends.tick(nowMs);
             moves.poll(nowMs);

@@ -10,10 +10,10 @@ import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.shard.LogHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -89,18 +89,15 @@ record LostRecords(
 
     /** A shard whose topics were all deleted has lost nothing, and may have restarted empty on other brokers. */
     private List<String> remainingTopics(ClusterImage atPoint, Set<Integer> shards) {
-        List<String> names = new ArrayList<>();
-        atPoint.forEachTopic(topic -> {
-            if (names.size() < MAX_NAMED_TOPICS
-                    && !topic.isQueueState()
-                    && !topic.isView()
-                    && image.topic(topic.id())
-                            .filter(now -> !Collections.disjoint(shards, topic.shardIds())
-                                    || !Collections.disjoint(shards, MovedRecords.destinations(topic, now)))
-                            .isPresent()) {
-                names.add(topic.name());
-            }
-        });
-        return names;
+        return atPoint.topicsWithPrefix("").stream()
+                .filter(topic -> !topic.isQueueState()
+                        && !topic.isView()
+                        && image.topic(topic.id())
+                                .filter(now -> !Collections.disjoint(shards, topic.shardIds())
+                                        || !Collections.disjoint(shards, MovedRecords.destinations(topic, now)))
+                                .isPresent())
+                .limit(MAX_NAMED_TOPICS)
+                .map(TopicImage::name)
+                .toList();
     }
 }

@@ -38,7 +38,7 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image) {
 
     Set<Integer> lostShards(Collection<LogHistory> logs) throws IOException {
         Set<Integer> targets = new HashSet<>();
-        image.forEachTopic(topic -> topic.relocations().forEachShard(targets::add));
+        image.relocatedTopics().forEach(topic -> topic.relocations().forEachShard(targets::add));
         Map<Integer, Integer> pointEpochs = new HashMap<>();
         point.shards().forEach(shard -> shard.end().ifPresent(end -> pointEpochs.put(shard.shardId(), end.epoch())));
         Map<Integer, Integer> lostEpochs = new HashMap<>();
@@ -51,8 +51,8 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image) {
         Set<Integer> lost = new HashSet<>();
         if (!lostEpochs.isEmpty()) {
             ClusterImage atPoint = point.image(store, image);
-            atPoint.forEachTopic(
-                    topic -> image.topic(topic.id()).ifPresent(now -> lost.addAll(destinations(topic, now))));
+            image.relocatedTopics()
+                    .forEach(now -> atPoint.topic(now.id()).ifPresent(topic -> lost.addAll(destinations(topic, now))));
             lost.removeIf(shard -> lostEpochs.getOrDefault(shard, -1)
                     < atPoint.shard(shard).map(ShardImage::leaderEpoch).orElse(0));
         }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Resolves a group's regular expressions separately for each principal, so that no member learns of topics that it may
- * not describe. Scans all topics the first time and after ACL changes; otherwise it checks only created and deleted
+ * not describe. Scans the topics with the literal prefix the first time and after ACL changes; otherwise it checks only created and deleted
  * topics. Runs on any thread.
  */
 final class RegexResolution implements Computation<GroupRequest> {
@@ -141,7 +141,7 @@ final class RegexResolution implements Computation<GroupRequest> {
             List<String> matches = known == null
                             || changes == null
                             || known.size() + changes.topicsCreated().size() > MAX_MATCHES
-                    ? all(pattern, reader.getValue())
+                    ? all(expression.regex(), pattern, reader.getValue())
                     : changed(pattern, reader.getValue(), known, changes);
             if (matches.size() > MAX_MATCHES) {
                 return TOO_MANY;
@@ -204,8 +204,9 @@ final class RegexResolution implements Computation<GroupRequest> {
     }
 
     /** Returns the sorted matches, but stops after more than {@link #MAX_MATCHES}. */
-    private List<String> all(TopicPattern pattern, Predicate<String> describes) {
-        return image.topicsWithPrefix("").stream()
+    private List<String> all(String regex, TopicPattern pattern, Predicate<String> describes) {
+        String prefix = ScanPattern.of(regex).map(ScanPattern::prefix).orElse("");
+        return image.topicsWithPrefix(prefix).stream()
                 .filter(topic -> pattern.matches(topic.name(), topic.internal()) && describes.test(topic.name()))
                 .limit(MAX_MATCHES + 1)
                 .map(TopicImage::name)

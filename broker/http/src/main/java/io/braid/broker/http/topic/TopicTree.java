@@ -69,7 +69,7 @@ final class TopicTree {
             String name = names.get(at);
             int cut = name.indexOf(separator, prefix.length());
             String text = cut < 0 ? name : name.substring(0, cut + separator.length());
-            int end = cut < 0 ? at + 1 : indexAfter(names, text);
+            int end = cut < 0 ? at + 1 : at + branchSize(image, names.subList(at, names.size()), text);
             Optional<Level> level = level(call, image, names.subList(at, end), text, cut < 0, room);
             more = level.isPresent() && levels.size() == paging.limit();
             if (level.isPresent() && !more) {
@@ -87,8 +87,13 @@ final class TopicTree {
                         sums -> new ListPage<>(levels, next).toResponse("levels", level -> fields(image, level, sums)));
     }
 
-    private static int indexAfter(List<String> names, String prefix) {
-        int found = Collections.binarySearch(names, prefix + Character.MAX_VALUE);
+    /** Counts the leading names with a prefix. Random access is slow, so this searches only if ACLs have omitted some. */
+    private static int branchSize(ClusterImage image, List<String> names, String prefix) {
+        int max = Math.min(names.size(), image.topicNames(prefix, names.get(0)).size());
+        if (names.get(max - 1).startsWith(prefix)) {
+            return max;
+        }
+        int found = Collections.binarySearch(names.subList(0, max), prefix + Character.MAX_VALUE);
         return found >= 0 ? found : -found - 1;
     }
 

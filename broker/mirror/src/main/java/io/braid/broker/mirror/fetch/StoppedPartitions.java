@@ -7,7 +7,6 @@ import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
-import io.braid.image.TopicScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -50,14 +49,7 @@ final class StoppedPartitions {
         nextCountMs = nowMs + image.topicCount() / TOPICS_PER_MS;
         count = 0;
         listed.clear();
-        for (TopicScope scope : link.scopes()) {
-            if (image.firstTopicWithShape(scope.name(), StoppedPartitions::hasFaults)
-                    .isPresent()) {
-                image.topicsWithPrefix(scope.name()).stream()
-                        .filter(topic -> hasFaults(topic) && link.mirrors(topic))
-                        .forEach(topic -> add(image, topic));
-            }
-        }
+        image.topicsWithShape(shape -> hasFaults(shape) && link.mirrors(shape)).forEach(topic -> add(image, topic));
     }
 
     private static boolean hasFaults(TopicImage topic) {

@@ -186,7 +186,7 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     @Override
     public List<String> copiedTopics(int limit) {
         ClusterImage image = local.image();
-        return image.topicNames("", "").stream()
+        return image.heapTopicNames().stream()
                 .filter(this::wantsCopy)
                 .limit(limit)
                 .toList();

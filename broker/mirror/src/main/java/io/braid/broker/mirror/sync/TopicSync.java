@@ -84,7 +84,7 @@ final class TopicSync {
         }
         previous = null;
         beforeRules = beforeRules == null ? image : beforeRules;
-        Round round = new Round(catalog, image.topicNames("", ""));
+        Round round = new Round(catalog, image.heapTopicNames());
         if (all) {
             orphans.onCompleteRound();
         }
@@ -139,7 +139,7 @@ final class TopicSync {
     }
 
     private final class Round {
-        /** The local topics at the start, in name order; {@link #seen} has a bit for each. */
+        /** The topics that may be copies at the start, in name order; {@link #seen} has a bit for each. */
         private final List<String> localNames;
 
         private final SourceCatalog catalog;
