@@ -65,9 +65,6 @@ final class Checkpoints {
 
     private long requestedLsn;
 
-    /** The log's end after a recovery that found a gap, or -1. */
-    private long endWithGapLsn = -1;
-
     /** A written flush, which may be installed once the entries below {@code waitsForLsn} are committed. */
     private record Flushed(TableFlush flush, long lsn, long waitsForLsn) {}
 
@@ -101,12 +98,8 @@ final class Checkpoints {
         return corrupt;
     }
 
-    /**
-     * Starts after recovery. A checkpoint would hide a gap from the next recovery, and the replica would never be repaired.
-     * After a gap, checkpoints that only shorten the replay therefore wait until the log continues.
-     */
-    void start(long replayedBytes, boolean foundGap) throws IOException {
-        endWithGapLsn = foundGap ? log.nextLsn() : -1;
+    /** Starts after recovery. */
+    void start(long replayedBytes) throws IOException {
         corrupt = false;
         checkpointedBytes = flusher.appendedBytes() - replayedBytes;
         findOldest();
@@ -194,11 +187,7 @@ final class Checkpoints {
      */
     boolean hasGrown(boolean urgent) {
         long threshold = Math.max(context.config().checkpointMinBytes(), GROWTH_RATIO * estimatedBytes());
-        return (urgent || !awaitsRepair()) && flusher.appendedBytes() - checkpointedBytes >= (urgent ? 1 : threshold);
-    }
-
-    private boolean awaitsRepair() {
-        return log.nextLsn() == endWithGapLsn;
+        return flusher.appendedBytes() - checkpointedBytes >= (urgent ? 1 : threshold);
     }
 
     /** Returns whether the tables are intact and may be written. */
@@ -276,7 +265,7 @@ final class Checkpoints {
 
     /** Writes the last checkpoint on the calling thread, for a clean shutdown. */
     void finish() throws IOException {
-        if (canWrite() && !awaitsRepair()) {
+        if (canWrite()) {
             try {
                 checkpoint(false).run();
             } catch (CorruptStateException e) {

@@ -543,9 +543,7 @@ public final class SharedLog implements AutoCloseable {
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
-        checkpoints.start(
-                recovered.replayedBytes(),
-                lost.filter(range -> range.toLsn() > range.fromLsn()).isPresent());
+        checkpoints.start(recovered.replayedBytes());
         maintenance.start(recovered.manifest());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();

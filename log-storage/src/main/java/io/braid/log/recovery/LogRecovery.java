@@ -186,6 +186,7 @@ public final class LogRecovery {
         archived.finish(tables);
         checkFlushedEnd(nextLsn);
         int nextOrdinal = nextOrdinal(nextLsn);
+        GapMarker.reconcile(files.directory(), nextLsn, report);
         context.events()
                 .onRecovered(
                         context.shard(),

@@ -1,0 +1,56 @@
+package io.braid.log.recovery;
+
+import io.braid.log.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Remembers a gap in the middle of a log, which a checkpoint would hide from the next recovery. The replica could then rejoin the
+ * ISR without committed entries. The marker is an empty file whose name holds the LSNs. Stateless; blocks.
+ */
+final class GapMarker {
+    private static final Pattern NAME = Pattern.compile("gap-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})");
+
+    private GapMarker() {}
+
+    /** Reports an earlier gap, unless the log has continued or was truncated below it, and marks the gap that the report now has. */
+    static void reconcile(Path directory, long nextLsn, LossReport report) throws IOException {
+        List<Path> outdated = new ArrayList<>();
+        for (Path file : DurableFiles.list(directory)) {
+            Matcher name = NAME.matcher(file.getFileName().toString());
+            if (name.matches()) {
+                outdated.add(file);
+                long fromLsn = Long.parseLong(name.group(1));
+                boolean reported =
+                        report.lost().filter(lost -> lost.fromLsn() <= fromLsn).isPresent();
+                if (!reported && fromLsn < nextLsn && nextLsn <= Long.parseLong(name.group(3))) {
+                    report.lost(
+                            fromLsn,
+                            Long.parseLong(name.group(2)),
+                            file,
+                            0,
+                            "an earlier recovery found these entries missing");
+                }
+            }
+        }
+        Optional<Path> current = report.lost()
+                .filter(lost -> lost.toLsn() > lost.fromLsn() && lost.fromLsn() < nextLsn)
+                .map(gap -> directory.resolve("gap-" + gap.fromLsn() + "-" + gap.toLsn() + "-" + nextLsn));
+        if (current.isPresent()) {
+            if (!outdated.remove(current.get())) {
+                Files.createFile(current.get());
+            }
+            DurableFiles.force(directory);
+        }
+        for (Path file : outdated) {
+            Files.delete(file);
+            DurableFiles.force(directory);
+        }
+    }
+}
