@@ -116,7 +116,7 @@ public final class SimDisk {
         mappable = enabled;
     }
 
-    boolean isMappable() {
+    public boolean isMappable() {
         return mappable;
     }
 

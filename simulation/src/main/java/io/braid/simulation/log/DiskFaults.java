@@ -54,9 +54,9 @@ final class DiskFaults {
         });
     }
 
-    /** Corrupts a running log. Its newest data is assumed to be cached, and JVM-wide caches may hold its indexes. */
+    /** Corrupts a running log. Its newest data is assumed to be cached, and JVM-wide caches may hold its indexes. A mapped file is always resident, so changing it would corrupt memory instead of the disk. */
     private void corruptSealed(LogProcess process) {
-        if (process.attempt("poll", process::poll)) {
+        if (!process.disk.isMappable() && process.attempt("poll", process::poll)) {
             corrupt(
                     process,
                     process.directory().path(),
