@@ -21,6 +21,7 @@ import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.delegation.ExpiredTokens;
 import io.braid.broker.descriptor.ApiDescriptors;
+import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.empty.EmptyTopics;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
@@ -84,9 +85,12 @@ record BrokerComponents(
         carried.complete(queues.service());
 
         // Inputs. Images must stop before replication does, because they start fetches.
-        ReplicationRole replication = list.add(new ReplicationRole(node, tls, list.peerHandlers(), network));
+        TopicPrefetch prefetch = new TopicPrefetch(metadata::image, node.pools().topicReaders());
+        ReplicationRole replication =
+                list.add(new ReplicationRole(node, tls, prefetch.before(list.peerHandlers()), network));
         ImageFollower follower = list.add(new ImageFollower(node.runtime(), node.shards(), list));
-        ClientListeners listeners = list.add(new ClientListeners(node, data, queues.shares(), sasl.passwords()));
+        ClientListeners listeners =
+                list.add(new ClientListeners(node, data, queues.shares(), sasl.passwords(), prefetch));
         list.add(new LiveSettings(node, cleaner, listeners.connections()));
 
         // Watches and background work, which end while the listeners can still send their responses.

@@ -8,6 +8,8 @@ import io.braid.broker.component.Component;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.descriptor.NamedTopics;
+import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.gateway.RemoteClients;
 import io.braid.broker.handler.GatewayView;
@@ -42,6 +44,7 @@ final class ClientListeners implements Component {
     private final DataRole data;
     private final ShareFetchHandler shares;
     private final Passwords passwords;
+    private final TopicPrefetch prefetch;
     private final StartGate gate = new StartGate();
     private final InFlightBytes inFlight;
     private final ClientConnections connections;
@@ -52,11 +55,13 @@ final class ClientListeners implements Component {
     private Gateway gateway;
     private RequestHandler chain;
 
-    ClientListeners(BrokerContext node, DataRole data, ShareFetchHandler shares, Passwords passwords) {
+    ClientListeners(
+            BrokerContext node, DataRole data, ShareFetchHandler shares, Passwords passwords, TopicPrefetch prefetch) {
         this.node = node;
         this.data = data;
         this.shares = shares;
         this.passwords = passwords;
+        this.prefetch = prefetch;
         this.inFlight = new InFlightBytes(node.memory().requestBytes());
         this.connections = new ClientConnections(node.values(), node.pools().background());
         connections.quota().admit(data.quotas()::admits);
@@ -69,8 +74,11 @@ final class ClientListeners implements Component {
 
     /** Makes a client's waiting fetch respond immediately. Call on the event loop of its connection. */
     private void endFetchWait(ConnectionState client) {
-        data.endWait(client);
-        shares.endWait(client);
+        // The fetch may still be waiting for its topics.
+        prefetch.run(client, NamedTopics.NONE, () -> {
+            data.endWait(client);
+            shares.endWait(client);
+        });
     }
 
     /** Starts to accept connections on the reserved ports, one for each entry of {@code listeners}. */
@@ -85,7 +93,7 @@ final class ClientListeners implements Component {
                 node.authorizer(),
                 data.quotas(),
                 node.memory().requestBytes());
-        chain = responses.before(ListingQueue.before(new ChangeAudit(throttle)));
+        chain = prefetch.before(responses.before(ListingQueue.before(new ChangeAudit(throttle))));
         Set<String> gateways = GatewayView.of(node.config()).listeners();
         NodeConfig.Network network = node.config().network();
         for (int i = 0; i < ports.size(); i++) {
@@ -131,6 +139,7 @@ final class ClientListeners implements Component {
                 node.metadata(),
                 table,
                 gate,
+                prefetch,
                 this::endFetchWait,
                 shares,
                 security.cluster()

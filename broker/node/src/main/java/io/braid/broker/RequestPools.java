@@ -15,11 +15,13 @@ import java.util.concurrent.ThreadPoolExecutor;
  *
  * @param readers threads that may block on disk I/O
  * @param coldReads runs tasks on the readers, and counts them
+ * @param topicReaders load the topics of requests, which must not wait behind the reads of lagging consumers
  * @param background a small pool for work that would stall an event loop
  */
 record RequestPools(
         ThreadPoolExecutor readers,
         Executor coldReads,
+        ExecutorService topicReaders,
         ExecutorService checkers,
         ExecutorService background,
         ExecutorService offsetWriters,
@@ -34,6 +36,7 @@ record RequestPools(
                     metrics.log().onColdRead();
                     readers.execute(read);
                 },
+                pool(runtime, "braid-topic-reader", Math.max(2, readerThreads)),
                 pool(runtime, "braid-check", Math.max(2, Runtime.getRuntime().availableProcessors())),
                 pool(runtime, "braid-admin", 2),
                 pool(runtime, "braid-offsets", 2),
@@ -57,6 +60,7 @@ record RequestPools(
 
     @Override
     public void close() {
-        List.of(readers, checkers, background, offsetWriters, telemetryDecoder).forEach(ExecutorService::shutdown);
+        List.of(readers, topicReaders, checkers, background, offsetWriters, telemetryDecoder)
+                .forEach(ExecutorService::shutdown);
     }
 }

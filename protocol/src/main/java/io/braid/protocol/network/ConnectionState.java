@@ -31,6 +31,8 @@ public final class ConnectionState {
     private volatile long sessionEndNs; // 0 if the session never expires
     private volatile Runnable ending = () -> {};
     private List<Runnable> onClose = List.of(); // guarded by lock
+    private boolean closeDeferred; // guarded by lock
+    private boolean closePending; // guarded by lock
 
     /**
      * Creates the state of a connection that the caller manages instead of a server.
@@ -195,10 +197,32 @@ public final class ConnectionState {
         action.run();
     }
 
+    /** Hides a close from handlers until {@link #allowClose}, because earlier requests have yet to reach them. */
+    public void deferClose() {
+        synchronized (lock) {
+            closeDeferred = true;
+        }
+    }
+
+    /** Completes any deferred close. Must be called on the event loop. */
+    public void allowClose() {
+        synchronized (lock) {
+            closeDeferred = false;
+            if (!closePending) {
+                return;
+            }
+        }
+        markClosed();
+    }
+
     /** Marks the connection as closed and runs the close actions. Called by the owner; further calls have no effect. */
     public void markClosed() {
         List<Runnable> actions;
         synchronized (lock) {
+            if (closeDeferred) {
+                closePending = true;
+                return;
+            }
             closed = true;
             actions = onClose;
             onClose = List.of();

@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ColdPartitions;
@@ -125,6 +126,33 @@ final class FetchRound {
         state = State.READING;
         passes++;
         candidates = params.fullResponse() ? session.takeAll() : session.takeReady();
+        if (!service.image().hasTopicFiles() || !startLoadingTopics()) {
+            takeSnapshots();
+        }
+    }
+
+    /** Loads the topics that the session knows from earlier requests. Returns false if all are in memory. */
+    private boolean startLoadingTopics() {
+        List<FetchPartition> wanted = candidates;
+        NamedTopics topics = visitor ->
+                wanted.forEach(p -> visitor.either(p.key().topic(), p.key().topicId()));
+        if (topics.areInMemory(service.image())) {
+            return false;
+        }
+        service.readers().execute(() -> {
+            try {
+                topics.load(service.image());
+            } finally {
+                eventLoop.execute(this::takeSnapshots);
+            }
+        });
+        return true;
+    }
+
+    private void takeSnapshots() {
+        if (state == State.DONE) {
+            return;
+        }
         ClusterImage image = service.image();
         seenVersion = image.version();
         PartitionReads<FetchPartition> reads = new PartitionReads<>();

@@ -131,7 +131,7 @@ final class LogScan {
         error = reason;
     }
 
-    /** Reads one turn. Returns false, having read nothing, if that could block and must not. */
+    /** Reads one turn. Returns false if the rest of it could block and must not. */
     boolean read(ScanShares shares, boolean mayBlock) {
         try (LogStarts.Reader starts = committed.log().starts().reader()) {
             LogOrderReader.Sink sink = batch -> take(batch, starts, shares);
@@ -176,8 +176,17 @@ final class LogScan {
         if (committed.log().starts() != LogStarts.ZERO || startsInOlderFormat()) {
             return false;
         }
+        if (selection.topics() instanceof PatternSelector pattern && pattern.mayBlock()) {
+            PatternSelector.UntilCold topics = pattern.new UntilCold();
+            return readRecent(shares, topics, batch -> !topics.foundCold() && sink.take(batch)) && !topics.foundCold();
+        }
+        return readRecent(shares, selection.topics(), sink);
+    }
+
+    private boolean readRecent(ScanShares shares, LogOrderReader.Topics topics, LogOrderReader.Sink sink)
+            throws IOException {
         long from = nextOffset;
-        long reached = entries.readRecent(from, committed.endOffset(), MAX_STEP_BYTES, selection.topics(), sink);
+        long reached = entries.readRecent(from, committed.endOffset(), MAX_STEP_BYTES, topics, sink);
         nextOffset = Math.max(from, reached);
         shares.onScanned(Math.min(MIN_STEP_BYTES, (nextOffset - from) * BatchHeader.SIZE));
         return reached >= 0;

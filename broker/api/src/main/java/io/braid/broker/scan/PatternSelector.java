@@ -52,6 +52,34 @@ final class PatternSelector implements LogOrderReader.Topics {
         return topic != null;
     }
 
+    boolean mayBlock() {
+        return image.hasTopicFiles();
+    }
+
+    /** Selects like its pattern up to the first topic that is not in memory, and then everything, so that the sink can stop. */
+    final class UntilCold implements LogOrderReader.Topics {
+        private boolean cold;
+
+        @Override
+        public boolean contains(long idMsb, long idLsb) {
+            return isCold(idMsb, idLsb) || PatternSelector.this.contains(idMsb, idLsb);
+        }
+
+        @Override
+        public boolean contains(long idMsb, long idLsb, int partition) {
+            return isCold(idMsb, idLsb) || PatternSelector.this.contains(idMsb, idLsb, partition);
+        }
+
+        private boolean isCold(long idMsb, long idLsb) {
+            cold = cold || !image.isTopicInMemory(new Uuid(idMsb, idLsb));
+            return cold;
+        }
+
+        boolean foundCold() {
+            return cold;
+        }
+    }
+
     /** Requires a selected batch. */
     NamedPartition nameOf(OrderedBatch batch) {
         find(batch.topicIdMsb(), batch.topicIdLsb());

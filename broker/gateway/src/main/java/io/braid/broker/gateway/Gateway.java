@@ -1,6 +1,7 @@
 package io.braid.broker.gateway;
 
 import io.braid.broker.admin.ApiVersionsHandler;
+import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.fetch.SessionRejections;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
@@ -47,6 +48,8 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private final int brokerId;
     private final MetadataSource metadata;
     private final RequestHandler localHandler;
+    private final TopicPrefetch prefetch;
+    private final RequestHandler router;
     private final Consumer<ConnectionState> endFetchWait;
     private final ShareFetchHandler shares;
     private final ConnectOptions options;
@@ -72,6 +75,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             MetadataSource metadata,
             HandlerTable handlers,
             RequestHandler localHandler,
+            TopicPrefetch prefetch,
             Consumer<ConnectionState> endFetchWait,
             ShareFetchHandler shares,
             ConnectOptions options,
@@ -79,6 +83,8 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.localHandler = localHandler;
+        this.prefetch = prefetch;
+        this.router = prefetch.before(this::route);
         this.endFetchWait = endFetchWait;
         this.shares = shares;
         this.options = options;
@@ -111,6 +117,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     @Override
     public void handle(RequestContext request) {
+        router.handle(request);
+    }
+
+    private void route(RequestContext request) {
         if (request.body() instanceof ApiVersionsRequestData requested) {
             if (requested.nodeId() >= 0) {
                 requested.setNodeId(brokerId); // accept whichever node id the client expects
@@ -176,6 +186,10 @@ public final class Gateway implements RequestHandler, AutoCloseable {
 
     RequestHandler localHandler() {
         return localHandler;
+    }
+
+    TopicPrefetch prefetch() {
+        return prefetch;
     }
 
     ShareFetchHandler shares() {

@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.gateway.ForwardResult.Result;
 import io.braid.broker.peer.ClientNotice;
 import io.braid.broker.peer.ClientRequest;
@@ -164,6 +165,11 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         if (connection.closed()) { // returning locked records creates the client's state on that broker again
             notifyDisconnected(broker);
         }
+    }
+
+    /** Continues a request once the topics of its session are in memory. */
+    void withTopics(RequestContext request, NamedTopics topics, Runnable step) {
+        gateway.prefetch().run(connection, topics, request.confined(step));
     }
 
     /** Returns the size of a part for quota accounting. */

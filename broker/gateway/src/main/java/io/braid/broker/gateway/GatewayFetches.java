@@ -148,7 +148,12 @@ final class GatewayFetches {
         }
 
         private void sendFetches() {
-            Map<Integer, FetchRequestData> parts = fetchSession.parts(client.map(), request, leftMs());
+            ClusterMap map = client.map();
+            client.withTopics(context, fetchSession.topicsToLocate(map), () -> sendFetches(map));
+        }
+
+        private void sendFetches(ClusterMap map) {
+            Map<Integer, FetchRequestData> parts = fetchSession.parts(map, request, leftMs());
             waitsEnded = false;
             inFlight.addAll(parts.keySet());
             sending = true; // responses may arrive synchronously

@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.descriptor.RequestTopics;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ClientLink;
@@ -137,7 +138,8 @@ public final class RemoteClients implements RequestHandler {
         ClusterImage image = metadata.image();
         return image.version() >= request.metadataVersion()
                 || routes.of(request.key(), request.version())
-                        .map(routing -> routing.servedBy(brokerId, new ClusterMap(image, brokerId), request.request()))
+                        .map(routing -> RequestTopics.of(request.request()).areInMemory(image)
+                                && routing.servedBy(brokerId, new ClusterMap(image, brokerId), request.request()))
                         .orElse(true);
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.descriptor.NamedTopics;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.records.FetchedRecords;
 import java.util.ArrayList;
@@ -198,6 +199,13 @@ final class SplitSession {
             leg.forgotten.add(key);
         }
         row.leader = Routing.NO_BROKER;
+    }
+
+    /** Returns the topics whose leaders {@link #parts} looks up again. Valid until the next {@link #update}. */
+    NamedTopics topicsToLocate(ClusterMap map) {
+        return mapVersion == map.image().version()
+                ? NamedTopics.NONE
+                : visitor -> rows.keySet().forEach(key -> visitor.either(key.topic(), key.topicId()));
     }
 
     /** Returns the next request for each leader. Partitions without a leader are skipped until they have one. */
