@@ -25,6 +25,11 @@ public final class MetadataState {
         return image;
     }
 
+    /** Returns this state with another image, usually an equal one that stores its topics differently. */
+    public MetadataState withImage(ClusterImage other) {
+        return new MetadataState(other, requests);
+    }
+
     RequestTable requests() {
         return requests;
     }

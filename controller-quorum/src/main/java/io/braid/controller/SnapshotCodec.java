@@ -24,14 +24,17 @@ import io.braid.protocol.message.MalformedException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Encodes a snapshot as a sequence of chunks: a header, the records that build the image, the retained command results,
- * and a trailer with the record count. The layer that stores or sends the chunks frames and verifies them.
+ * Encodes a snapshot as a sequence of chunks: a header, the records and topic files that build the image, the retained
+ * command results, and a trailer with the record count. The layer that stores or sends the chunks frames and verifies
+ * them.
  */
 public final class SnapshotCodec {
     private static final int FORMAT_VERSION = 0;
+    private static final int FORMAT_WITH_FILES = 1;
     private static final int CHUNK_BYTES = 256 << 10;
 
     private static final byte HEADER = 0;
@@ -41,18 +44,31 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Encodes the entire state. */
+    /** Encodes the entire state, including the contents of its topic files. */
     public static void encode(MetadataState state, Consumer<byte[]> chunks) {
-        Encoder encoder = new Encoder(chunks, 0);
-        encoder.head(state.image());
-        state.image().forEachTopic(topic -> encoder.record(new TopicCreated(topic)));
-        state.requests().forEach(encoder::client);
-        encoder.end();
+        encodeWith(TopicFileParts.pieces(state.image()), state, chunks);
     }
 
     /** Encodes only an image, for a broker. */
     public static void encode(ClusterImage image, Consumer<byte[]> chunks) {
-        encode(new MetadataState(image, RequestTable.EMPTY), chunks);
+        encode(MetadataState.EMPTY.withImage(image), chunks);
+    }
+
+    /** Encodes a state whose topic files the caller stores separately. */
+    public static void encodeWithoutFiles(MetadataState state, Consumer<byte[]> chunks) {
+        encodeWith(List.of(), state, chunks);
+    }
+
+    private static void encodeWith(List<TopicFileParts.Piece> pieces, MetadataState state, Consumer<byte[]> chunks) {
+        Encoder encoder = new Encoder(chunks, 0);
+        encoder.head(state.image());
+        for (TopicFileParts.Piece piece : pieces) {
+            encoder.flush();
+            chunks.accept(piece.encode());
+        }
+        state.image().heapTopics().forEach(topic -> encoder.record(new TopicCreated(topic)));
+        state.requests().forEach(encoder::client);
+        encoder.end();
     }
 
     /**
@@ -60,10 +76,11 @@ public final class SnapshotCodec {
      * heap. Thread-safe.
      */
     public static final class Chunks {
-        /** The chunks before the first topic. */
+        /** The chunks before the first file or topic. */
         private final List<byte[]> head = new ArrayList<>();
 
         private final long headRecords;
+        private final List<TopicFileParts.Piece> pieces;
         private final List<TopicImage> topics;
 
         /** The index of the first topic of each further chunk, up to the one after the latest encoded chunk. */
@@ -74,12 +91,13 @@ public final class SnapshotCodec {
             encoder.head(image);
             encoder.flush();
             headRecords = encoder.records;
-            topics = image.topicsWithPrefix("");
+            pieces = TopicFileParts.pieces(image);
+            topics = image.heapTopics();
         }
 
         /** Returns the number of chunks known so far. It grows when the last known chunk is read and is not the final one. */
         public synchronized int known() {
-            return head.size() + starts.size();
+            return head.size() + pieces.size() + starts.size();
         }
 
         /** Returns a chunk, given an index below {@link #known}. */
@@ -87,7 +105,10 @@ public final class SnapshotCodec {
             if (index < head.size()) {
                 return head.get(index);
             }
-            int next = starts.get(index - head.size());
+            if (index < head.size() + pieces.size()) {
+                return pieces.get(index - head.size()).encode();
+            }
+            int next = starts.get(index - head.size() - pieces.size());
             List<byte[]> chunk = new ArrayList<>(1);
             Encoder encoder = new Encoder(chunk::add, headRecords + next);
             for (Iterator<TopicImage> each = topics.subList(next, topics.size()).iterator();
@@ -114,10 +135,10 @@ public final class SnapshotCodec {
             this.records = recordsBefore;
         }
 
-        /** Encodes the header and everything in the image except topics. */
+        /** Encodes the header, and the image without its heap topics and the contents of its files. */
         void head(ClusterImage image) {
             out.writeByte(HEADER);
-            out.writeVarint(FORMAT_VERSION);
+            out.writeVarint(image.hasTopicFiles() ? FORMAT_WITH_FILES : FORMAT_VERSION);
             out.writeVarlong(image.version());
             out.writeNoTaggedFields();
             if (!image.clusterId().isEmpty()) {
@@ -146,6 +167,7 @@ public final class SnapshotCodec {
             image.delegationTokens().forEach(token -> record(new DelegationTokenChanged(token)));
             image.mirrorLinks().forEach(link -> record(new MetadataRecord.MirrorLinkChanged(link)));
             image.restores().all().forEach(restore -> record(new MetadataRecord.RestoreChanged(restore)));
+            image.storedTopics().forEach(stored -> TopicFileParts.describe(stored, out, this::flushIfFull));
         }
 
         void end() {
@@ -191,7 +213,9 @@ public final class SnapshotCodec {
 
     /** Rebuilds a state from the chunks of a snapshot, which must arrive in order. Owned by one thread. */
     public static final class Decoder {
-        private final ImageBuilder image;
+        private final ClusterImage replaced;
+        private final TopicFileParts files;
+        private ImageBuilder image;
         private RequestTable requests = RequestTable.EMPTY;
         private boolean began;
         private boolean ended;
@@ -202,15 +226,32 @@ public final class SnapshotCodec {
             this(ClusterImage.EMPTY);
         }
 
-        /** Creates a decoder whose result shares its unchanged topics with the image that the snapshot replaces. */
+        /** Creates a decoder that keeps topic files on the heap. */
         public Decoder(ClusterImage replaced) {
-            image = replaced.rebuild();
+            this(replaced.hasTopicFiles() ? ClusterImage.EMPTY : replaced, Optional.of(new HeapTopicFiles()));
+        }
+
+        /**
+         * Creates a decoder whose result shares unchanged topics or files with the image that the snapshot replaces.
+         *
+         * @param files must use the cache of the replaced image; empty to omit the topics in files, for a caller that
+         *     only checks the snapshot
+         */
+        public Decoder(ClusterImage replaced, Optional<TopicFileAccess> files) {
+            this.replaced = replaced;
+            this.files = new TopicFileParts(replaced, files);
+        }
+
+        /** Returns the number of following chunks that the caller may omit, because the decoder has their file. */
+        public int skipUnneeded() {
+            return files.takeUnneededPieces();
         }
 
         /**
          * Decodes the next chunk.
          *
          * @throws MalformedException if it is not a snapshot chunk, or comes from a newer release
+         * @throws java.io.UncheckedIOException if a topic file cannot be stored
          */
         public void accept(byte[] chunk) {
             ByteReader in = new ByteReader(chunk);
@@ -224,6 +265,10 @@ public final class SnapshotCodec {
                     case RECORD -> record(in);
                     case CLIENT -> client(in);
                     case END -> end(in);
+                    case TopicFileParts.FILE -> files.readFile(in);
+                    case TopicFileParts.SHAPE -> files.readShape(in);
+                    case TopicFileParts.REMOVED -> files.readRemoved(in);
+                    case TopicFileParts.PIECE -> files.readPiece(in);
                     default -> throw new UnknownFormatException("snapshot section", kind, FORMAT_VERSION);
                 }
             }
@@ -235,6 +280,7 @@ public final class SnapshotCodec {
                 throw new MalformedException("the snapshot is truncated");
             }
             try {
+                files.addTo(image);
                 return new MetadataState(image.build(version), requests);
             } catch (IllegalStateException e) {
                 throw inconsistent(e);
@@ -247,9 +293,10 @@ public final class SnapshotCodec {
 
         private void header(ByteReader in) {
             int format = in.readVarint();
-            if (format != FORMAT_VERSION) {
+            if (format != FORMAT_VERSION && format != FORMAT_WITH_FILES) {
                 throw new UnknownFormatException("snapshot", 0, format);
             }
+            image = (format == FORMAT_WITH_FILES ? ClusterImage.EMPTY : replaced).rebuild();
             version = in.readVarlong();
             in.skipTaggedFields();
             began = true;

@@ -19,6 +19,7 @@ import io.braid.quorum.message.RegisterBrokerResponse;
 import io.braid.quorum.message.VendorResponse;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,15 +35,24 @@ import org.slf4j.LoggerFactory;
 /**
  * A broker's session with the controllers. It registers the broker, sends heartbeats, keeps the metadata image up to
  * date, and submits commands. While no controller responds, it keeps the last image and retries. Thread-safe; the
- * session thread owns all state and never blocks.
+ * session thread owns all state and blocks only on topic files.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class BrokerSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
     private static final long CATCH_UP_GRACE_MS = 300;
+    private static final long RECEIVE_RETRY_MS = 1_000;
 
     /** How long to retry while the broker id seems to be in use. Longer than it takes to expire a dead session. */
     private static final Duration DUPLICATE_REGISTRATION_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * The files of a broker's metadata.
+     *
+     * @param topics the node's store, which the caller closes after the session
+     * @param copy empty if a controller in this process keeps the metadata
+     */
+    public record Storage(TopicStore topics, Optional<MetadataCopy> copy) {}
 
     private final NodeRuntime runtime;
     private final SessionConfig config;
@@ -52,7 +62,7 @@ public final class BrokerSession implements AutoCloseable {
     private final SessionThread thread;
     private final ImageHolder images = new ImageHolder();
     private final SessionCommands commands;
-    private final MetadataPuller puller;
+    private final BrokerMetadata metadata;
     private final PeerSnapshots peers;
     private final HeartbeatLoop heartbeats;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -66,7 +76,11 @@ public final class BrokerSession implements AutoCloseable {
     private boolean fetchFailing;
 
     private BrokerSession(
-            NodeRuntime runtime, SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
+            NodeRuntime runtime,
+            SessionConfig config,
+            Storage storage,
+            KnownControllers controllers,
+            QuorumNode.FatalListener fatal) {
         this.runtime = runtime;
         this.config = config;
         this.brokerId = config.registration().brokerId();
@@ -74,9 +88,8 @@ public final class BrokerSession implements AutoCloseable {
         this.fatal = fatal;
         this.thread = new SessionThread(runtime, config);
         this.commands = new SessionCommands(runtime, config, thread, controllers, images);
-        this.puller = new MetadataPuller(
-                brokerId, (int) config.requestTimeout().dividedBy(2).toMillis());
-        this.peers = new PeerSnapshots(runtime, brokerId, config.peers(), thread, images);
+        this.metadata = new BrokerMetadata(config, storage, thread, images);
+        this.peers = new PeerSnapshots(runtime, metadata, config.peers(), thread, images);
         this.polled = controllers.leader();
         this.staleFeed = new StaleFeed(config.heartbeatInterval().multipliedBy(2));
         this.heartbeats = new HeartbeatLoop(
@@ -87,9 +100,10 @@ public final class BrokerSession implements AutoCloseable {
                 (from, request, response) -> thread.execute(() -> onHeartbeat(from, request, response)));
     }
 
-    /** Like {@link #start(NodeRuntime, SessionConfig, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
-    public static BrokerSession start(NodeRuntime runtime, SessionConfig config, List<ControllerChannel> controllers) {
-        return start(runtime, config, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
+    /** Like {@link #start(NodeRuntime, SessionConfig, Storage, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
+    public static BrokerSession start(
+            NodeRuntime runtime, SessionConfig config, Storage storage, List<ControllerChannel> controllers) {
+        return start(runtime, config, storage, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
     }
 
     /**
@@ -102,9 +116,10 @@ public final class BrokerSession implements AutoCloseable {
     public static BrokerSession start(
             NodeRuntime runtime,
             SessionConfig config,
+            Storage storage,
             List<ControllerChannel> controllers,
             QuorumNode.FatalListener fatal) {
-        return start(runtime, config, new KnownControllers(controllers, Optional.empty()), fatal);
+        return start(runtime, config, storage, new KnownControllers(controllers, Optional.empty()), fatal);
     }
 
     /**
@@ -116,16 +131,22 @@ public final class BrokerSession implements AutoCloseable {
     public static BrokerSession start(
             NodeRuntime runtime,
             SessionConfig config,
+            Storage storage,
             List<ControllerChannel> controllers,
             ControllerConnector connector,
             QuorumNode.FatalListener fatal) {
-        return start(runtime, config, new KnownControllers(controllers, Optional.of(connector)), fatal);
+        return start(runtime, config, storage, new KnownControllers(controllers, Optional.of(connector)), fatal);
     }
 
     private static BrokerSession start(
-            NodeRuntime runtime, SessionConfig config, KnownControllers controllers, QuorumNode.FatalListener fatal) {
-        BrokerSession session = new BrokerSession(runtime, config, controllers, fatal);
+            NodeRuntime runtime,
+            SessionConfig config,
+            Storage storage,
+            KnownControllers controllers,
+            QuorumNode.FatalListener fatal) {
+        BrokerSession session = new BrokerSession(runtime, config, storage, controllers, fatal);
         session.images.addListener((before, after) -> controllers.onControllersChanged(after.controllers()));
+        session.thread.execute(session.metadata::loadCopy);
         session.thread.execute(session::register);
         session.thread.execute(session::poll);
         session.thread.execute(session.peers::expire);
@@ -369,12 +390,12 @@ public final class BrokerSession implements AutoCloseable {
 
     /** The image does not advance during a transfer, and a switch of controllers would restart it. */
     private boolean isLoadingSnapshot() {
-        return puller.isInSnapshot() || peers.isDownloading();
+        return metadata.isInSnapshot() || peers.isDownloading();
     }
 
     private void pollFrom(ControllerChannel controller) {
         polled = controller;
-        puller.reset();
+        metadata.abortSnapshot();
         poll();
     }
 
@@ -400,12 +421,13 @@ public final class BrokerSession implements AutoCloseable {
 
     private void poll() {
         if (!controllers.knows(polled)) {
-            puller.reset();
+            metadata.abortSnapshot();
             polled = controllers.leader();
         }
         ControllerChannel from = polled;
         long round = ++pollRound;
-        FetchMetadataRequest request = peers.offer(puller.nextRequest(images.image()));
+        boolean registered = brokerEpoch >= 0;
+        FetchMetadataRequest request = peers.offer(metadata.nextRequest());
         thread.request(from, request, FetchMetadataResponse.class, (response, failure) -> {
             if (round != pollRound) {
                 return;
@@ -421,24 +443,31 @@ public final class BrokerSession implements AutoCloseable {
                     peers.onBusy();
                 }
                 fetchFailing = true;
-                puller.reset();
+                metadata.abortSnapshot();
                 polled = controllers.after(from);
-                thread.later(() -> {
-                    if (round == pollRound) {
-                        poll();
-                    }
-                });
+                pollLater(config.retryBackoff().toMillis());
                 return;
             }
             if (fetchFailing) {
                 LOG.info("metadata fetch resumed from={}", from.target());
                 fetchFailing = false;
             }
-            onMetadata(response);
+            onMetadata(response, registered);
         });
     }
 
-    private void onMetadata(FetchMetadataResponse response) {
+    private void pollLater(long delayMs) {
+        long round = pollRound;
+        thread.later(
+                () -> {
+                    if (round == pollRound) {
+                        poll();
+                    }
+                },
+                delayMs);
+    }
+
+    private void onMetadata(FetchMetadataResponse response, boolean registered) {
         if (response.referral().isPresent()) {
             peers.download(response.referral().get(), this::poll);
             return;
@@ -447,8 +476,12 @@ public final class BrokerSession implements AutoCloseable {
             peers.onCurrent();
         }
         try {
-            images.advance(puller.onResponse(response, images.image()));
+            metadata.onResponse(response, registered);
             poll();
+        } catch (UncheckedIOException e) {
+            metadata.onReceiveFailed(e.getCause());
+            polled = controllers.after(polled);
+            pollLater(RECEIVE_RETRY_MS);
         } catch (MalformedException | IllegalStateException e) {
             ready.completeExceptionally(new IOException(e.getMessage(), e));
             fatal.onFatal("cannot apply metadata from the controllers: " + e.getMessage(), e);
@@ -462,6 +495,7 @@ public final class BrokerSession implements AutoCloseable {
     @Override
     public void close() {
         heartbeats.close();
+        metadata.save();
         thread.close(() -> {
             commands.closeAll();
             IOException ended = new IOException("the session has ended");
@@ -469,6 +503,7 @@ public final class BrokerSession implements AutoCloseable {
             ready.completeExceptionally(ended);
             controllers.close();
             peers.close();
+            metadata.close();
         });
     }
 }

@@ -5,6 +5,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataBudget;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.controller.Proposal;
+import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.MalformedException;
@@ -247,8 +248,8 @@ public final class ControllerService implements AutoCloseable {
     /** Forwards events from the Raft threads to the controller thread. */
     private final class FromQuorum implements QuorumListener {
         @Override
-        public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {
-            onThread(() -> polls.onApplied(before, after, records, runtime.nowNs()));
+        public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, RequestId cause) {
+            onThread(() -> polls.onApplied(before, after, records, cause, runtime.nowNs()));
         }
 
         @Override

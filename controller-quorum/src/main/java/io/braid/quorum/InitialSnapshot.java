@@ -19,10 +19,10 @@ public final class InitialSnapshot {
     private InitialSnapshot() {}
 
     /** Writes a snapshot without a log. All controllers must get the same state; their configuration lists the voters. */
-    public static void write(MetadataState state, Path directory) throws IOException {
+    public static void write(MetadataState state, Path directory, TopicStore topics) throws IOException {
         String name = "snapshot." + TERM + "_" + state.image().version();
         Path file = Files.createDirectories(RaftDirectory.snapshots(directory)).resolve(name);
-        SnapshotFiles.write(state, file);
+        SnapshotFiles.write(state, file, topics);
         DurableFiles.writeAtomically(file.resolveSibling(name + ".md5"), md5(file) + " *" + name + "\n");
         RaftDirectory.format(directory, TERM);
     }

@@ -20,6 +20,9 @@ public final class MetadataFeed {
     private static final long MIN_BYTES =
             Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
+    /** The limit for an image in files, whose size the heap does not bound. */
+    private static final long MAX_FILE_BYTES = Runtime.getRuntime().maxMemory() / 36;
+
     /** A large image raises the limits, so that a broker that has loaded its snapshot can still catch up. */
     private static final int TOPICS_PER_RECORD = 8;
 
@@ -53,6 +56,11 @@ public final class MetadataFeed {
 
     /** Appends the records that advanced the image. */
     public void add(ClusterImage before, ClusterImage after, List<MetadataRecord> added) {
+        add(before, after, added, 0);
+    }
+
+    /** @param origin see {@link RecordBatch} */
+    void add(ClusterImage before, ClusterImage after, List<MetadataRecord> added, long origin) {
         if (after.version() <= image.version()) {
             return;
         }
@@ -61,11 +69,12 @@ public final class MetadataFeed {
             return;
         }
         image = after;
-        kept.addLast(new Kept(new RecordBatch(before.version(), after.version(), added)));
+        kept.addLast(new Kept(new RecordBatch(before.version(), after.version(), added, origin)));
         records += added.size();
         bytes += kept.getLast().encoded.length;
         int maxRecords = Math.max(MIN_RECORDS, after.topicCount() / TOPICS_PER_RECORD);
-        long maxBytes = Math.max(MIN_BYTES, after.footprint() / FOOTPRINT_PER_BYTE);
+        long forFiles = Math.min(MAX_FILE_BYTES, TopicStore.fileBytes(after) / FOOTPRINT_PER_BYTE);
+        long maxBytes = Math.max(MIN_BYTES, Math.max(forFiles, after.footprint() / FOOTPRINT_PER_BYTE));
         while ((records > maxRecords || bytes > maxBytes) && kept.size() > 1) {
             Kept oldest = kept.removeFirst();
             records -= oldest.records;

@@ -58,6 +58,7 @@ final class MetadataFiles {
             Files.deleteIfExists(config.directory().resolve(RaftStateBackup.FILE));
             return;
         }
+        new RatisInstallation(RaftDirectory.group(config.directory())).recover();
         Optional<RaftStateBackup> note = RaftStateBackup.read(config.directory());
         Path vote = current.resolve("raft-meta");
         if (!isVoteIntact(vote) && note.isPresent()) {

@@ -1,11 +1,14 @@
 package io.braid.quorum;
 
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
+import io.braid.quorum.message.RecordBatch;
 import io.braid.quorum.message.SnapshotReferral;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,8 +78,12 @@ final class MetadataPolls {
         return poll.response();
     }
 
-    void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, long nowNs) {
-        feed.add(before, after, records);
+    void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, RequestId cause, long nowNs) {
+        feed.add(
+                before,
+                after,
+                records,
+                after.metadataVersion() >= MetadataVersion.TOPIC_FILES ? RecordBatch.originOf(cause) : 0);
         respondToPolls(nowNs);
     }
 
@@ -144,7 +151,9 @@ final class MetadataPolls {
 
     private CompletableFuture<FetchMetadataResponse> snapshot(FetchMetadataRequest request, long nowNs) {
         ClusterImage image = feed.image();
-        long bytes = image.footprint() + (long) SHARD_BYTES * image.shards().size();
+        long bytes = image.footprint()
+                + TopicStore.fileBytes(image)
+                + (long) SHARD_BYTES * image.shards().size();
         if (request.acceptsReferral() && request.snapshotVersion() < 0 && bytes >= MIN_REFERRED_BYTES) {
             Optional<SnapshotSources.Source> source = sources.assign(request.brokerId(), nowNs);
             if (source.isEmpty()) {

@@ -6,6 +6,9 @@ import io.braid.image.ImageBuilder;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
 import io.braid.quorum.message.RecordBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Follows the cluster metadata: builds the next fetch request and applies its response to the image. Owned by the
@@ -16,11 +19,22 @@ public final class MetadataPuller {
 
     private final int brokerId;
     private final int maxWaitMs;
-    private SnapshotCodec.Decoder snapshot = new SnapshotCodec.Decoder();
+    private final Function<ClusterImage, SnapshotCodec.Decoder> decoders;
+
+    /** Null unless a snapshot is partly received. */
+    private SnapshotCodec.Decoder snapshot;
+
+    private Optional<RecordBatch> lastBatch = Optional.empty();
     private long snapshotVersion = -1;
     private int chunksReceived;
 
     public MetadataPuller(int brokerId, int maxWaitMs) {
+        this(brokerId, maxWaitMs, SnapshotCodec.Decoder::new);
+    }
+
+    /** @param decoders creates the decoder of each snapshot, given the image that it replaces */
+    MetadataPuller(int brokerId, int maxWaitMs, Function<ClusterImage, SnapshotCodec.Decoder> decoders) {
+        this.decoders = decoders;
         this.brokerId = brokerId;
         this.maxWaitMs = maxWaitMs;
     }
@@ -56,9 +70,15 @@ public final class MetadataPuller {
             if (batch.before() == version) {
                 next.apply(batch.records());
                 version = batch.version();
+                lastBatch = Optional.of(new RecordBatch(batch.before(), version, List.of(), batch.origin()));
             }
         }
         return version == have.version() ? have : next.build(version);
+    }
+
+    /** Returns the latest applied batch, without its records. */
+    Optional<RecordBatch> lastBatch() {
+        return lastBatch;
     }
 
     /** Returns whether a snapshot is partly received. */
@@ -68,16 +88,14 @@ public final class MetadataPuller {
 
     /** Discards a partial snapshot after a controller switch, because another controller cannot continue it. */
     public void reset() {
-        if (snapshotVersion >= 0) {
-            snapshot = new SnapshotCodec.Decoder();
-        }
+        snapshot = null;
         snapshotVersion = -1;
         chunksReceived = 0;
     }
 
     private ClusterImage onSnapshot(FetchMetadataResponse response, ClusterImage have) {
         if (response.firstChunk() == 0) {
-            snapshot = new SnapshotCodec.Decoder(have);
+            snapshot = decoders.apply(have);
             snapshotVersion = response.snapshotVersion();
             chunksReceived = 0;
         }
@@ -90,6 +108,7 @@ public final class MetadataPuller {
             chunksReceived++;
         }
         if (!response.lastChunk()) {
+            chunksReceived += snapshot.skipUnneeded();
             return have;
         }
         ClusterImage image = snapshot.finish().image();

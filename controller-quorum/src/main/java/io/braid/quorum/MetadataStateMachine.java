@@ -4,6 +4,7 @@ import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private volatile boolean outside;
 
     MetadataStateMachine(int snapshotEntries, MetadataReplica replica) {
-        this.snapshots = new SnapshotStorage(snapshotEntries);
+        this.snapshots = new SnapshotStorage(snapshotEntries, replica.topics());
         this.replica = replica;
     }
 
@@ -77,10 +78,24 @@ final class MetadataStateMachine extends BaseStateMachine {
      */
     @Override
     public void pause() {
-        LifeCycle lifeCycle = getLifeCycle();
-        while (lifeCycle.getCurrentState() == LifeCycle.State.STARTING) {
+        awaitLoaded();
+        try {
+            snapshots.beforeInstalling();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // the leader sends the snapshot again
+        }
+        enterPaused();
+    }
+
+    private void awaitLoaded() {
+        while (getLifeCycleState() == LifeCycle.State.STARTING) {
             LockSupport.parkNanos(1_000_000);
         }
+    }
+
+    private void enterPaused() {
+        awaitLoaded();
+        LifeCycle lifeCycle = getLifeCycle();
         if (lifeCycle.compareAndTransition(LifeCycle.State.RUNNING, LifeCycle.State.PAUSING)) {
             lifeCycle.transition(LifeCycle.State.PAUSED);
         }
@@ -89,17 +104,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     /** Loads the installed snapshot. Called on the apply thread. */
     @Override
     public void reinitialize() throws IOException {
-        getLifeCycle()
-                .startAndTransition(
-                        () -> {
-                            snapshots.loadLatestSnapshot();
-                            load();
-                        },
-                        IOException.class);
+        getLifeCycle().startAndTransition(this::load, IOException.class);
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = snapshots.getLatestSnapshot();
+        SingleFileSnapshotInfo snapshot = snapshots.loadLatestSnapshot();
         if (snapshot != null) {
             MetadataState loaded = snapshots.load(snapshot, replica.state().image());
             setLastAppliedTermIndex(snapshot.getTermIndex());
@@ -151,7 +160,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     public long takeSnapshot() {
         long completed = snapshots.takeCompleted();
         TermIndex at = getLastAppliedTermIndex();
-        if (snapshots.due() && at != null && at.getIndex() >= 0) {
+        if (snapshots.due(replica.state().image()) && at != null && at.getIndex() >= 0) {
             snapshots.request(replica.state(), at);
         }
         return completed;
@@ -204,6 +213,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         snapshots.close();
-        pause(); // the paused state allows another initialization
+        enterPaused(); // the paused state allows another initialization
     }
 }

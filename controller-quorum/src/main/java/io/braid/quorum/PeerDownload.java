@@ -23,10 +23,10 @@ final class PeerDownload {
     private final long startedNs;
     private long bytes;
 
-    PeerDownload(int brokerId, SnapshotReferral referral, ClusterImage have, long nowNs) {
+    PeerDownload(MetadataPuller puller, SnapshotReferral referral, ClusterImage have, long nowNs) {
         this.referral = referral;
         this.have = have;
-        this.puller = new MetadataPuller(brokerId, 0);
+        this.puller = puller;
         this.afterVersion = Math.max(have.version(), referral.minVersion() - 1);
         this.startedNs = nowNs;
     }

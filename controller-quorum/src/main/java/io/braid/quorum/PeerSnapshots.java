@@ -24,7 +24,7 @@ final class PeerSnapshots {
     private static final long MAX_WAIT_MS = 30_000;
 
     private final NodeRuntime runtime;
-    private final int brokerId;
+    private final BrokerMetadata metadata;
     private final MetadataPeers peers;
     private final SessionThread thread;
     private final ImageHolder images;
@@ -37,11 +37,16 @@ final class PeerSnapshots {
     private boolean tried;
     private long waitedMs;
 
-    PeerSnapshots(NodeRuntime runtime, int brokerId, MetadataPeers peers, SessionThread thread, ImageHolder images) {
+    PeerSnapshots(
+            NodeRuntime runtime,
+            BrokerMetadata metadata,
+            MetadataPeers peers,
+            SessionThread thread,
+            ImageHolder images) {
         this.runtime = runtime;
         this.encoder = runtime.pool("braid-peer-snapshots", 1);
         this.server = new SnapshotServer(encoder);
-        this.brokerId = brokerId;
+        this.metadata = metadata;
         this.peers = peers;
         this.thread = thread;
         this.images = images;
@@ -89,7 +94,7 @@ final class PeerSnapshots {
     void download(SnapshotReferral referral, Runnable resume) {
         tried = true;
         source = peers.connector().apply(referral.peer());
-        fetch(new PeerDownload(brokerId, referral, images.image(), runtime.nowNs()), resume);
+        fetch(new PeerDownload(metadata.newPuller(0), referral, images.image(), runtime.nowNs()), resume);
     }
 
     private void fetch(PeerDownload download, Runnable resume) {
@@ -107,7 +112,7 @@ final class PeerSnapshots {
                         "event=peer_snapshot_loaded from={} version={}",
                         source.target(),
                         image.get().version());
-                images.advance(image.get());
+                metadata.onPeerSnapshot(image.get());
             } catch (IOException | RuntimeException e) {
                 LOG.info("event=peer_snapshot_failed from={} reason=\"{}\"", source.target(), e.getMessage());
             }

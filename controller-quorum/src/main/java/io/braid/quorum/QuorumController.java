@@ -93,6 +93,7 @@ public final class QuorumController implements AutoCloseable {
     public static QuorumController start(
             Settings settings,
             RaftMember.Factory members,
+            TopicStore topics,
             EventLoopGroup group,
             NetworkListener network,
             QuorumNode.FatalListener fatal)
@@ -140,7 +141,7 @@ public final class QuorumController implements AutoCloseable {
                         raft.tls());
             }
             QuorumConfig config = raft;
-            node = Uninterrupted.call(runtime, () -> QuorumNode.start(runtime, config, members, fatal));
+            node = Uninterrupted.call(runtime, () -> QuorumNode.start(runtime, config, members, topics, fatal));
             ControllerService service =
                     new ControllerService(node, settings.service().withControllers(controllers));
             server.serve(service);

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.List;
 /** Receives changes to a controller's state, on the Raft threads. Must not block. */
 interface QuorumListener {
     /** Called in order on the apply thread after records have advanced the image. */
-    default void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {}
+    default void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, RequestId cause) {}
 
     /** Called on the apply thread after a snapshot has replaced the image, in order with {@link #onApplied}. */
     default void onReplaced(ClusterImage image) {}

@@ -7,6 +7,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
+import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -38,13 +39,14 @@ public final class QuorumNode implements AutoCloseable {
     private final CompletableFuture<Void> clustered = new CompletableFuture<>();
     private final OwnCommands ownCommands;
 
-    private QuorumNode(NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, FatalListener fatal)
+    private QuorumNode(
+            NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, TopicStore topics, FatalListener fatal)
             throws IOException {
         this.runtime = runtime;
         this.ownCommands = new OwnCommands(runtime.randomUuid());
         this.config = config;
         this.space = new MetadataSpace(config.directory()); // first, because the start may need the reserve
-        this.replica = new MetadataReplica(fatal);
+        this.replica = new MetadataReplica(topics, fatal);
         replica.addListener(new QuorumListener() {
             @Override
             public void onLeading() {
@@ -52,7 +54,8 @@ public final class QuorumNode implements AutoCloseable {
             }
 
             @Override
-            public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {
+            public void onApplied(
+                    ClusterImage before, ClusterImage after, List<MetadataRecord> records, RequestId cause) {
                 onReplaced(after);
             }
 
@@ -74,13 +77,16 @@ public final class QuorumNode implements AutoCloseable {
      * @throws IOException if the directory or the port is unusable, or the directory's contents are corrupt
      */
     public static QuorumNode start(
-            NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, FatalListener fatal) throws IOException {
-        return new QuorumNode(runtime, config, raft, fatal);
+            NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, TopicStore topics, FatalListener fatal)
+            throws IOException {
+        return new QuorumNode(runtime, config, raft, topics, fatal);
     }
 
-    /** Starts the node on Apache Ratis. */
+    /** Starts the node on Apache Ratis, with the default settings for topic files. */
     public static QuorumNode start(NodeRuntime runtime, QuorumConfig config, FatalListener fatal) throws IOException {
-        return start(runtime, config, RaftMember.RATIS, fatal);
+        TopicStore topics = new TopicStore(
+                runtime, config.directory(), TopicStore.Settings.DEFAULT, e -> fatal.onFatal(e.getMessage(), e));
+        return start(runtime, config, RaftMember.RATIS, topics, fatal);
     }
 
     NodeRuntime runtime() {
@@ -107,7 +113,11 @@ public final class QuorumNode implements AutoCloseable {
         }
         Optional<CommandResult> rejection = Admission.rejection(proposal.command(), image())
                 .or(() -> Admission.rejectionOfCredentials(proposal, replica.state()))
-                .or(() -> space.rejection(proposal.command()));
+                .or(() -> space.rejection(proposal.command()))
+                .or(() -> replica.flushFailure()
+                        .filter(reason -> proposal.command() instanceof Command.CreateTopics)
+                        .map(reason -> CommandResult.failed(
+                                Errors.KAFKA_STORAGE_ERROR, "the controller cannot store more topics: " + reason)));
         if (rejection.isPresent()) {
             return CompletableFuture.completedFuture(rejection.get());
         }
@@ -210,6 +220,7 @@ public final class QuorumNode implements AutoCloseable {
     /** Stops the node, after a snapshot if many entries were applied since the last one. Blocks. */
     @Override
     public void close() {
+        replica.close();
         try {
             member.close();
         } catch (IOException e) {

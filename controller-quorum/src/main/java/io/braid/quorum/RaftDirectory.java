@@ -17,7 +17,7 @@ public final class RaftDirectory {
 
     private RaftDirectory() {}
 
-    private static Path group(Path directory) {
+    static Path group(Path directory) {
         return directory.resolve(GROUP_ID.toString());
     }
 

@@ -35,12 +35,12 @@ final class RaftSetup {
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(RaftDirectory.GROUP_ID);
 
-    private static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf("16MB");
+    static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf("16MB");
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("17MB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("32MB");
 
     /** With eight chunks in flight and a timeout of 24 s, a link of 100 KB/s can transfer a snapshot of any size. */
-    private static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("256KB");
+    static final SizeInBytes SNAPSHOT_CHUNK = SizeInBytes.valueOf("256KB");
 
     /** The leader's backoff for a failing voter: ten quick retries, then a constant pause indefinitely. */
     private static final String APPEND_RETRIES = "1ms,10, 250ms,2000000000";
@@ -143,7 +143,7 @@ final class RaftSetup {
     static RaftProperties properties(QuorumConfig config) {
         RaftProperties p = new RaftProperties();
         Path directory = config.directory();
-        RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
+        RaftServerConfigKeys.setStorageDir(p, List.of(directory.toAbsolutePath().toFile()));
         RaftConfigKeys.Rpc.setType(p, config.networked() ? new RepeatingGrpc() : new LoopbackRpc());
         GrpcConfigKeys.Server.setHost(p, config.bindHost());
         GrpcConfigKeys.Server.setPort(p, config.self().port());

@@ -14,27 +14,27 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
  * Reads and writes snapshot files: the magic {@code BRMS}, then the chunks of {@link SnapshotCodec}, each preceded by
- * its length and CRC-32C, 4 bytes each. Methods block, so call them on background threads.
+ * its length and CRC-32C, 4 bytes each. The topic files of a snapshot are in the same directory. Methods block.
  */
 public final class SnapshotFiles {
     private static final int MAGIC = 0x42524D53;
     private static final int MAX_CHUNK_BYTES = 64 << 20;
 
-    /** The bytes written between fsyncs. One fsync of a large snapshot would delay those of the Raft log. */
-    private static final int FSYNC_BYTES = 16 << 20;
-
     private SnapshotFiles() {}
 
-    /** Writes and fsyncs the file, and returns its size in bytes. */
-    public static long write(MetadataState state, Path file) throws IOException {
+    /** Writes and fsyncs the file and its missing topic files, and returns the size of the former in bytes. */
+    public static long write(MetadataState state, Path file, TopicStore topics) throws IOException {
+        new TopicDirectory(topics, file.getParent()).persist(state.image());
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            writeAll(channel, ByteBuffer.allocate(4).putInt(0, MAGIC));
-            SnapshotCodec.encode(state, chunk -> writeChunk(channel, chunk));
+            PacedOutput out = new PacedOutput(channel, () -> true);
+            out.write(ByteBuffer.allocate(4).putInt(0, MAGIC));
+            SnapshotCodec.encodeWithoutFiles(state, chunk -> writeChunk(out, chunk));
             channel.force(true);
             return channel.size();
         } catch (UncheckedIOException e) {
@@ -43,17 +43,13 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Reads a file that {@link #write} wrote.
+     * Reads a file that {@link #write} wrote. The result shares unchanged topics with the image that it replaces.
      *
      * @throws IOException if the file is corrupt, truncated, or from a newer release
      */
-    public static MetadataState read(Path file) throws IOException {
-        return read(file, ClusterImage.EMPTY);
-    }
-
-    /** Like {@link #read(Path)}, but shares the unchanged topics with the image that the snapshot replaces. */
-    static MetadataState read(Path file, ClusterImage replaced) throws IOException {
-        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(replaced);
+    public static MetadataState read(Path file, ClusterImage replaced, TopicStore topics) throws IOException {
+        SnapshotCodec.Decoder decoder =
+                new SnapshotCodec.Decoder(replaced, Optional.of(new TopicDirectory(topics, file.getParent())));
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 20))) {
             if (in.readInt() != MAGIC) {
                 throw new IOException("not a metadata snapshot: " + file);
@@ -66,6 +62,8 @@ public final class SnapshotFiles {
                 decoder.accept(readChunk(in, ByteBuffer.wrap(header), file));
             }
             return decoder.finish();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } catch (MalformedException | EOFException e) {
             throw new IOException("metadata snapshot " + file + " cannot be read: " + e.getMessage(), e);
         }
@@ -87,26 +85,16 @@ public final class SnapshotFiles {
         return chunk;
     }
 
-    private static void writeChunk(FileChannel channel, byte[] chunk) {
+    private static void writeChunk(PacedOutput out, byte[] chunk) {
         ByteBuffer framed = ByteBuffer.allocate(8 + chunk.length)
                 .putInt(chunk.length)
                 .putInt(crc(chunk))
                 .put(chunk)
                 .flip();
         try {
-            long before = channel.position();
-            writeAll(channel, framed);
-            if (channel.position() / FSYNC_BYTES > before / FSYNC_BYTES) {
-                channel.force(false);
-            }
+            out.write(framed);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
         }
     }
 

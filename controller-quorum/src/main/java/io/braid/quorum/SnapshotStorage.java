@@ -2,11 +2,15 @@ package io.braid.quorum;
 
 import io.braid.controller.MetadataState;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicFile;
+import io.braid.log.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -36,18 +40,27 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStorage.class);
 
     private final int entriesBetween;
+    private final TopicStore topics;
+
+    /** Keeps the writer out of the directory while Ratis replaces it. */
+    private final Object directoryLock = new Object();
+
     private ExecutorService writer;
     private File directory;
     private long entriesSince;
     private long bytesSince;
-    private long loadedIndex = -1;
+    private boolean hadTopicFiles;
+    private volatile long loadedIndex = -1;
+    private volatile boolean installing;
+    private volatile RatisSnapshot latest;
     private boolean writing;
     private volatile boolean closing;
     private volatile long completed = -1;
     private volatile long newestBytes;
     private volatile boolean idle = true;
 
-    SnapshotStorage(int entriesBetween) {
+    SnapshotStorage(int entriesBetween, TopicStore topics) {
+        this.topics = topics;
         this.entriesBetween = entriesBetween;
     }
 
@@ -55,6 +68,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     public void init(RaftStorage storage) throws IOException {
         super.init(storage);
         directory = storage.getStorageDir().getStateMachineDir();
+        installing = false;
         loadedIndex = -1;
         entriesSince = 0;
         bytesSince = 0;
@@ -63,6 +77,20 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
             thread.setDaemon(true);
             return thread;
         });
+    }
+
+    /** Returns the snapshot that was loaded or written last, or null. */
+    @Override
+    public SingleFileSnapshotInfo getLatestSnapshot() {
+        return latest;
+    }
+
+    /** Makes a received snapshot durable, and suspends the writer until {@link #load}. */
+    void beforeInstalling() throws IOException {
+        new RatisInstallation(directory.toPath().getParent()).prepare();
+        synchronized (directoryLock) {
+            installing = true;
+        }
     }
 
     /** Does nothing. Ratis calls this on the apply thread at every opportunity; the writer thread cleans up instead. */
@@ -75,10 +103,13 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     }
 
     /** Returns whether replaying the entries since the latest snapshot would cost more than writing a new one. */
-    boolean due() {
+    boolean due(ClusterImage image) {
+        boolean migrated = image.hasTopicFiles() && !hadTopicFiles;
         boolean many = entriesSince >= entriesBetween || bytesSince >= Math.max(MIN_BYTES, newestBytes / 2);
         boolean last = closing && (entriesSince >= WORTH_AT_STOP_ENTRIES || bytesSince >= WORTH_AT_STOP_BYTES);
-        return !writing && (many || last);
+        // A new snapshot would delete files and entries that a follower is about to need.
+        boolean deferred = latest != null && bytesSince < latest.topicBytesInTransfer() / 2;
+        return !writing && ((many && !deferred) || last || migrated);
     }
 
     /** Lowers the snapshot threshold before a shutdown, to speed up the next start. */
@@ -89,10 +120,22 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     /** Starts writing the state and returns immediately. */
     void request(MetadataState state, TermIndex at) {
         writing = true;
+        hadTopicFiles |= state.image().hasTopicFiles();
         idle = false;
         entriesSince = 0;
         bytesSince = 0;
-        writer.execute(() -> write(state, at));
+        writer.execute(() -> {
+            completed = -1;
+            try {
+                synchronized (directoryLock) {
+                    if (!installing && at.getIndex() > loadedIndex) {
+                        write(state, at);
+                    }
+                }
+            } finally {
+                idle = true;
+            }
+        });
     }
 
     /**
@@ -114,9 +157,13 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
 
     MetadataState load(SingleFileSnapshotInfo snapshot, ClusterImage replaced) throws IOException {
         Path file = snapshot.getFile().getPath();
-        MetadataState state = SnapshotFiles.read(file, replaced);
+        DurableFiles.force(directory.toPath().getParent()); // an installation has renamed the directory
+        MetadataState state = SnapshotFiles.read(file, replaced, topics);
         newestBytes = Files.size(file);
+        hadTopicFiles = state.image().hasTopicFiles();
+        latest = new RatisSnapshot(snapshot.getFile(), snapshot.getTermIndex(), state.image(), topics);
         loadedIndex = snapshot.getIndex();
+        installing = false;
         entriesSince = 0;
         bytesSince = 0;
         return state;
@@ -136,16 +183,18 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     }
 
     private void write(MetadataState state, TermIndex at) {
-        completed = -1;
         Path unfinished = new File(directory, "unfinished-snapshot").toPath();
         try {
             long started = System.nanoTime();
             File target = getSnapshotFile(at.getTerm(), at.getIndex());
-            long bytes = SnapshotFiles.write(state, unfinished);
+            long bytes = SnapshotFiles.write(state, unfinished, topics);
             MD5Hash md5 = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
             MD5FileUtil.saveMD5File(target, md5);
             Files.move(unfinished, target.toPath(), StandardCopyOption.ATOMIC_MOVE);
-            updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(target.toPath(), md5), at));
+            DurableFiles.force(directory.toPath());
+            List<TopicFile> retained = new ArrayList<>(TopicStore.files(state.image()));
+            retained.addAll(latest == null ? List.of() : latest.topicFiles());
+            latest = new RatisSnapshot(new FileInfo(target.toPath(), md5), at, state.image(), topics);
             newestBytes = bytes;
             completed = at.getIndex();
             super.cleanupOldSnapshots(new SnapshotRetentionPolicy() {
@@ -154,6 +203,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
                     return RETAINED;
                 }
             });
+            new TopicDirectory(topics, directory.toPath()).retain(retained);
             LOG.debug(
                     "metadata snapshot index={} bytes={} ms={}",
                     at.getIndex(),
@@ -162,8 +212,6 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         } catch (IOException | RuntimeException e) {
             LOG.error("cannot write metadata snapshot index={}: {}; will retry later", at.getIndex(), e.toString());
             FileUtils.deletePathQuietly(unfinished); // frees its space, in case the disk is full
-        } finally {
-            idle = true;
         }
     }
 }

@@ -346,7 +346,8 @@ class BrokerSessionTest {
                 defaults.retryBackoff(),
                 defaults.commandTimeout(),
                 peers);
-        BrokerSession session = BrokerSession.start(NodeRuntime.SYSTEM, config, controllers, TestClusters::unexpected);
+        BrokerSession session = BrokerSession.start(
+                NodeRuntime.SYSTEM, config, TestClusters.storage(directory), controllers, TestClusters::unexpected);
         sessions.add(session);
         session.ready().get(60, TimeUnit.SECONDS);
         return session;
@@ -356,8 +357,12 @@ class BrokerSessionTest {
         ControllerChannel channel = local
                 ? service.channel()
                 : new SocketControllerChannel("127.0.0.1", server.localAddress().getPort(), group);
-        BrokerSession session =
-                BrokerSession.start(NodeRuntime.SYSTEM, config, List.of(channel), TestClusters::unexpected);
+        BrokerSession session = BrokerSession.start(
+                NodeRuntime.SYSTEM,
+                config,
+                TestClusters.storage(directory),
+                List.of(channel),
+                TestClusters::unexpected);
         sessions.add(session);
         return session;
     }

@@ -23,7 +23,9 @@ class CacheEvictionTest {
         QuorumConfig config = new QuorumConfig(
                 self, List.of(self), "127.0.0.1", directory, Duration.ofSeconds(2), Duration.ofSeconds(4), 50);
         try (RaftServer server = RaftSetup.newServer(
-                config, new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected)))) {
+                config,
+                new MetadataStateMachine(
+                        1, new MetadataReplica(TestClusters.store(directory), TestClusters::unexpected)))) {
             server.start();
             assertThat(evicts()).isTrue();
 

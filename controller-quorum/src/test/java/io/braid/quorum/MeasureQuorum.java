@@ -31,7 +31,10 @@ final class MeasureQuorum {
         say("start to registered and unfenced", started);
         ControllerService service = new ControllerService(node, LivenessConfig.DEFAULT);
         BrokerSession session = BrokerSession.start(
-                NodeRuntime.SYSTEM, SessionConfig.of(TestClusters.registration(1)), List.of(service.channel()));
+                NodeRuntime.SYSTEM,
+                SessionConfig.of(TestClusters.registration(1)),
+                TestClusters.storage(directory),
+                List.of(service.channel()));
         session.ready().get();
         say("start to session", started);
         session.unfence().get();

@@ -29,7 +29,7 @@ class MemberWatchTest {
     @Test
     void memberThatClosesSilentlyIsReported() throws Exception {
         QuorumConfig config = QuorumConfig.single(1, "127.0.0.1", 0, directory);
-        MetadataReplica replica = new MetadataReplica(TestClusters::unexpected);
+        MetadataReplica replica = new MetadataReplica(TestClusters.store(directory), TestClusters::unexpected);
         MetadataStateMachine stateMachine = new MetadataStateMachine(1, replica);
         CompletableFuture<Void> closed = new CompletableFuture<>();
         try (RaftServer server = RaftSetup.newServer(config, stateMachine);
@@ -57,7 +57,8 @@ class MemberWatchTest {
         Voter self = new Voter(1, 7, "127.0.0.1", TestQuorum.freePort());
         QuorumConfig config = new QuorumConfig(
                 self, List.of(), "127.0.0.1", directory, Duration.ofMillis(100), Duration.ofMillis(200), 50);
-        MetadataStateMachine stateMachine = new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected));
+        MetadataStateMachine stateMachine = new MetadataStateMachine(
+                1, new MetadataReplica(TestClusters.store(directory), TestClusters::unexpected));
         List<Exception> failures = new CopyOnWriteArrayList<>();
         AtomicInteger checks = new AtomicInteger();
         try (RaftServer server = RaftSetup.newServer(config, stateMachine);

@@ -46,8 +46,10 @@ class NewVoterUnblockerTest {
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(4),
                 50);
-        RaftServer server =
-                RaftSetup.newServer(config, new MetadataStateMachine(1, new MetadataReplica(TestClusters::unexpected)));
+        RaftServer server = RaftSetup.newServer(
+                config,
+                new MetadataStateMachine(
+                        1, new MetadataReplica(TestClusters.store(directory), TestClusters::unexpected)));
         server.start();
         return server;
     }

@@ -29,7 +29,11 @@ class PeerDownloadTest {
 
     private static PeerDownload download(String clusterId, long minVersion, long maxBytes) {
         Endpoint peer = new Endpoint("peers", "127.0.0.1", 1);
-        return new PeerDownload(1, new SnapshotReferral(peer, clusterId, minVersion, maxBytes), ClusterImage.EMPTY, 0);
+        return new PeerDownload(
+                new MetadataPuller(1, 0),
+                new SnapshotReferral(peer, clusterId, minVersion, maxBytes),
+                ClusterImage.EMPTY,
+                0);
     }
 
     @Test

@@ -44,7 +44,7 @@ class SnapshotGoldenTest {
         try (InputStream golden = SnapshotGoldenTest.class.getResourceAsStream("snapshot-level-2.bin")) {
             Files.copy(golden, file);
         }
-        state = SnapshotFiles.read(file);
+        state = SnapshotFiles.read(file, ClusterImage.EMPTY, TestClusters.store(directory));
         image = state.image();
     }
 
@@ -115,8 +115,9 @@ class SnapshotGoldenTest {
     @Test
     void rewrittenSnapshotReadsTheSame() throws IOException {
         Path now = directory.resolve("now");
-        SnapshotFiles.write(state, now);
+        SnapshotFiles.write(state, now, TestClusters.store(directory));
 
-        assertThat(SnapshotFiles.read(now)).isEqualTo(state);
+        assertThat(SnapshotFiles.read(now, ClusterImage.EMPTY, TestClusters.store(directory)))
+                .isEqualTo(state);
     }
 }

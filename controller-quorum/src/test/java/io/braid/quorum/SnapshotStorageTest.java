@@ -20,7 +20,7 @@ class SnapshotStorageTest {
 
     @Test
     void snapshotFinishedAfterNewerOneWasInstalledIsNotReported() throws Exception {
-        SnapshotStorage snapshots = new SnapshotStorage(1);
+        SnapshotStorage snapshots = new SnapshotStorage(1, TestClusters.store(directory));
         try (RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(directory.resolve("raft").toFile())
                 .setOption(StartupOption.FORMAT)
@@ -34,7 +34,7 @@ class SnapshotStorageTest {
 
             snapshots.request(MetadataState.EMPTY, TermIndex.valueOf(1, 7));
             Path installed = directory.resolve("installed");
-            SnapshotFiles.write(MetadataState.EMPTY, installed);
+            SnapshotFiles.write(MetadataState.EMPTY, installed, TestClusters.store(directory));
             snapshots.load(
                     new SingleFileSnapshotInfo(new FileInfo(installed, null), TermIndex.valueOf(2, 9)),
                     ClusterImage.EMPTY);

@@ -9,6 +9,8 @@ import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,5 +73,22 @@ final class TestClusters {
             topics.add(NewTopic.of(Uuid.randomUuid(), name, 1, -1, Map.of()));
         }
         return new Command.CreateTopics(topics, PoolPolicy.DEFAULT, false);
+    }
+
+    static TopicStore store(Path directory) {
+        return store(directory, TopicStore.Settings.DEFAULT.flushTopics());
+    }
+
+    static TopicStore store(Path directory, int flushTopics) {
+        return new TopicStore(
+                NodeRuntime.SYSTEM,
+                directory,
+                new TopicStore.Settings(flushTopics, 1 << 16),
+                e -> unexpected("corrupt", e));
+    }
+
+    /** Returns storage for one broker session, which keeps no copy. */
+    static BrokerSession.Storage storage(Path parent) {
+        return new BrokerSession.Storage(store(parent.resolve("broker-" + Uuid.randomUuid())), Optional.empty());
     }
 }

@@ -53,6 +53,8 @@ final class TestQuorum implements AutoCloseable {
     private final List<Runnable> toClose = new ArrayList<>();
     private Optional<RaftTls> tls = Optional.empty();
     private LivenessConfig liveness = QUICK;
+    private final Map<Integer, TopicStore> stores = new ConcurrentSkipListMap<>();
+    private int flushTopics = TopicStore.Settings.DEFAULT.flushTopics();
     private int snapshotEntries = 50_000;
     private Duration electionTimeout = Duration.ofMillis(700);
     private Duration bootstrapTimeout = Duration.ofSeconds(60);
@@ -72,6 +74,11 @@ final class TestQuorum implements AutoCloseable {
 
     static ControllerImage address(int id) throws Exception {
         return QuorumController.named(id, "127.0.0.1", freePort(), freePort());
+    }
+
+    TestQuorum flushEvery(int topics) {
+        flushTopics = topics;
+        return this;
     }
 
     TestQuorum snapshotEvery(int entries) {
@@ -142,6 +149,8 @@ final class TestQuorum implements AutoCloseable {
                 snapshotEntries,
                 true,
                 tls);
+        TopicStore topics = TestClusters.store(directory(id), flushTopics);
+        stores.put(id, topics);
         QuorumController controller = QuorumController.start(
                 new QuorumController.Settings(
                         raft,
@@ -157,6 +166,7 @@ final class TestQuorum implements AutoCloseable {
                         bootstrapTimeout,
                         ConnectOptions.DEFAULT),
                 RaftMember.RATIS,
+                topics,
                 group,
                 NetworkListener.NONE,
                 (reason, cause) -> {
@@ -175,6 +185,7 @@ final class TestQuorum implements AutoCloseable {
 
     void stop(int id) {
         running.remove(id).close();
+        stores.remove(id).close();
     }
 
     /** Stops a controller as if it were killed, without a leadership transfer. */
@@ -182,6 +193,7 @@ final class TestQuorum implements AutoCloseable {
         QuorumController killed = running.remove(id);
         killed.node().close();
         killed.close();
+        stores.remove(id).close();
     }
 
     /** Stops a controller if it is running, and deletes its data. */
@@ -316,6 +328,7 @@ final class TestQuorum implements AutoCloseable {
                         Duration.ofSeconds(2),
                         Duration.ofMillis(20),
                         commandTimeout),
+                TestClusters.storage(directory),
                 channels,
                 c -> new SocketControllerChannel(c, group),
                 TestClusters::unexpected);
@@ -344,6 +357,7 @@ final class TestQuorum implements AutoCloseable {
     public void close() {
         toClose.forEach(Runnable::run);
         running.values().parallelStream().forEach(QuorumController::close);
+        stores.values().forEach(TopicStore::close);
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult;
+import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
@@ -68,7 +69,10 @@ class ThreeVotersTest {
             node.addListener(new QuorumListener() {
                 @Override
                 public void onApplied(
-                        ClusterImage before, ClusterImage after, List<io.braid.image.MetadataRecord> records) {
+                        ClusterImage before,
+                        ClusterImage after,
+                        List<io.braid.image.MetadataRecord> records,
+                        RequestId cause) {
                     onReplaced(after);
                 }
 

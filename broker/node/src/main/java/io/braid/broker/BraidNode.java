@@ -3,7 +3,6 @@ package io.braid.broker;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
-import io.braid.broker.config.QuorumKeys;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
@@ -12,6 +11,7 @@ import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
+import io.braid.image.ClusterImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.LogDirectoryException;
 import io.braid.log.LogDirectoryInUseException;
@@ -22,16 +22,17 @@ import io.braid.log.disk.Uninterrupted;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
 import io.braid.quorum.SocketControllerChannel;
+import io.braid.quorum.TopicStore;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +65,6 @@ public final class BraidNode implements AutoCloseable {
     private static final List<String> REQUEST_THREADS =
             List.of("braid-login", "braid-admin", "braid-check", "braid-reader", "braid-http");
 
-    private static final String METADATA_DIRECTORY = "metadata";
-
     private final NodeConfig config;
     private final NodePlatform platform;
     private final NodeRuntime runtime;
@@ -74,6 +74,7 @@ public final class BraidNode implements AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<String> fatal = new AtomicReference<>();
     private volatile boolean serving;
+    private volatile BrokerSession.Storage storage;
     private ControllerRole controller;
     private ArchiveRole archive;
     private BrokerRole broker;
@@ -226,8 +227,8 @@ public final class BraidNode implements AutoCloseable {
                 NodeSecurity.of(config, opened(new CertificateFiles(runtime, CertificateFiles.INTERVAL)));
         NodeMetrics metrics = opened(new NodeMetrics(runtime));
         HeapShares heap = new HeapShares(config.values(), Runtime.getRuntime().maxMemory());
-        SessionMetadata metadata =
-                new SessionMetadata(runtime, metrics.commands(), () -> heap.limit(HeapShares.Kind.METADATA));
+        SessionMetadata metadata = new SessionMetadata(
+                runtime, metrics.commands(), () -> storage.topics(), () -> heap.limit(HeapShares.Kind.METADATA));
         archive = opened(new ArchiveRole(config, platform, metadata));
         Map<Path, LogDirectory> directories = Uninterrupted.call(runtime, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
@@ -241,21 +242,19 @@ public final class BraidNode implements AutoCloseable {
         admin = opened(startAdmin(config.listeners().admin(), metrics, security));
         // Created before the broker, so that it is closed only after the broker has left the cluster.
         EventLoopGroup controllerLoops = controllerLoops();
+        storage = config.node().isController()
+                ? MetadataStorage.ofController(runtime, config, this::onFatal)
+                : MetadataStorage.ofBroker(
+                        runtime, config, directories.keySet().iterator().next(), this::onFatal);
+        TopicStore topics = opened(storage.topics());
         if (config.node().isController()) {
-            Path directory = config.quorum().directory().resolve(METADATA_DIRECTORY);
-            try {
-                Files.createDirectories(directory);
-            } catch (IOException e) {
-                throw new NodeStartException(StartFailure.unusable(QuorumKeys.METADATA_LOG_DIR, directory, e), e);
-            }
-            OwnerOnly.restrict(directory); // the metadata log contains SCRAM keys
             controller = opened(ControllerRole.start(
                     runtime,
                     config,
                     platform,
                     heap,
                     security.peers(),
-                    directory,
+                    topics,
                     controllerLoops,
                     metrics.requests(),
                     this::onFatal));
@@ -264,6 +263,7 @@ public final class BraidNode implements AutoCloseable {
         } else {
             metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
         }
+        topicGauges(metrics, topics, controller == null ? metadata::image : controller::image);
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(
                     runtime,
@@ -288,7 +288,7 @@ public final class BraidNode implements AutoCloseable {
         }
         if (controller != null) {
             controller.awaitReady();
-            OwnerOnly.restrict(config.quorum().directory().resolve(METADATA_DIRECTORY)); // files from a first start
+            OwnerOnly.restrict(MetadataStorage.controllerDirectory(config)); // files from a first start
         }
         if (broker != null) {
             serveBroker(metas);
@@ -325,6 +325,7 @@ public final class BraidNode implements AutoCloseable {
         ConnectOptions options = tls.options();
         ControllerConnector connector = named -> new SocketControllerChannel(named, controllerLoops, options);
         broker.register(
+                storage,
                 channels(connector, controllerLoops, options),
                 connector,
                 meta.clusterId().orElse(""),
@@ -443,6 +444,15 @@ public final class BraidNode implements AutoCloseable {
         EventLoopGroup group = runtime.eventLoops(name, threads);
         toClose.push(() -> group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3000));
         return group;
+    }
+
+    private static void topicGauges(NodeMetrics metrics, TopicStore topics, Supplier<ClusterImage> image) {
+        metrics.topicFiles()
+                .bind(
+                        () -> image.get().storedTopics().size(),
+                        () -> TopicStore.fileBytes(image.get()),
+                        topics.cache()::bytes,
+                        topics::failures);
     }
 
     private void quorumGauges(NodeMetrics metrics) {

@@ -84,6 +84,7 @@ final class BrokerRole implements AutoCloseable {
      * @param cleanShutdownEpoch the broker epoch of the last run if it ended cleanly, or -1
      */
     void register(
+            BrokerSession.Storage storage,
             List<ControllerChannel> controllers,
             ControllerConnector connector,
             String clusterId,
@@ -100,6 +101,7 @@ final class BrokerRole implements AutoCloseable {
                         defaults.retryBackoff(),
                         defaults.commandTimeout(),
                         node.security().metadataPeers(node.network())),
+                storage,
                 controllers,
                 connector,
                 node.fatal());

@@ -8,6 +8,7 @@ import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
+import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
@@ -21,6 +22,7 @@ import io.braid.quorum.QuorumConfig;
 import io.braid.quorum.QuorumController;
 import io.braid.quorum.QuorumNode;
 import io.braid.quorum.RaftTls;
+import io.braid.quorum.TopicStore;
 import io.braid.quorum.Voter;
 import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
@@ -61,7 +63,7 @@ final class ControllerRole implements AutoCloseable {
             NodePlatform platform,
             HeapShares heap,
             ClusterTls.Ports tls,
-            Path directory,
+            TopicStore topics,
             EventLoopGroup group,
             NetworkListener network,
             QuorumNode.FatalListener fatal)
@@ -71,7 +73,7 @@ final class ControllerRole implements AutoCloseable {
         ControllerTools tools = new ControllerTools(runtime, config);
         QuorumController controller = QuorumController.start(
                 new QuorumController.Settings(
-                        raft(config, directory, tls.raft()),
+                        raft(config, MetadataStorage.controllerDirectory(config), tls.raft()),
                         tls.controllers().secured(ServerConfig.of("CONTROLLER", at.host(), at.port())),
                         service(runtime, config, heap),
                         Duration.ofSeconds(READY_TIMEOUT_S),
@@ -79,6 +81,7 @@ final class ControllerRole implements AutoCloseable {
                         seeds(config.quorum()),
                         tools.apis()),
                 platform.raft(),
+                topics,
                 group,
                 network,
                 (reason, cause) -> {
@@ -111,6 +114,10 @@ final class ControllerRole implements AutoCloseable {
 
     BalancerActivity balancer() {
         return controller.balancer();
+    }
+
+    ClusterImage image() {
+        return controller.node().image();
     }
 
     InetSocketAddress address() {

@@ -6,10 +6,12 @@ import io.braid.broker.metrics.CommandMetrics;
 import io.braid.broker.replication.ClusterView;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.TopicFileAccess;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ImageListener;
+import io.braid.quorum.TopicStore;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.DescribeBalancerRequest;
@@ -20,18 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Adapts the broker's controller session to the interfaces that handlers and replication use. Thread-safe. */
 final class SessionMetadata implements MetadataSource, ClusterView {
     private final NodeRuntime runtime;
     private final CommandMetrics metrics;
+    private final Supplier<TopicStore> topics;
     private final MetadataShares shares;
     private final ImageWaiters waiters;
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private volatile BrokerSession session;
 
-    SessionMetadata(NodeRuntime runtime, CommandMetrics metrics, LongSupplier limitBytes) {
+    SessionMetadata(NodeRuntime runtime, CommandMetrics metrics, Supplier<TopicStore> topics, LongSupplier limitBytes) {
+        this.topics = topics;
         this.runtime = runtime;
         this.metrics = metrics;
         this.waiters = new ImageWaiters(runtime, this::image);
@@ -41,6 +46,11 @@ final class SessionMetadata implements MetadataSource, ClusterView {
     @Override
     public MetadataShares shares() {
         return shares;
+    }
+
+    @Override
+    public TopicFileAccess temporaryTopicFiles() {
+        return topics.get().temporaryFiles();
     }
 
     /** Starts to follow a session that has registered. Until then, the image is empty. */

@@ -1,15 +1,28 @@
 package io.braid.quorum.message;
 
 import io.braid.controller.RecordCodec;
+import io.braid.controller.RequestId;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
 
-/** The metadata records of one command, which advance the image from version {@code before} to {@code version}. */
-public record RecordBatch(long before, long version, List<MetadataRecord> records) {
+/**
+ * The metadata records of one command, which advance the image from version {@code before} to {@code version}.
+ *
+ * @param origin a hash of the command's request id, or 0 if unknown. It distinguishes two histories with equal versions
+ */
+public record RecordBatch(long before, long version, List<MetadataRecord> records, long origin) {
     public RecordBatch {
         records = List.copyOf(records);
+    }
+
+    public RecordBatch(long before, long version, List<MetadataRecord> records) {
+        this(before, version, records, 0);
+    }
+
+    public static long originOf(RequestId id) {
+        return (id.client().getMostSignificantBits() ^ id.client().getLeastSignificantBits()) + id.sequence();
     }
 
     public byte[] encode() {
@@ -17,15 +30,25 @@ public record RecordBatch(long before, long version, List<MetadataRecord> record
         out.writeVarlong(before);
         out.writeVarlong(version);
         RecordCodec.writeAll(out, records);
-        out.writeNoTaggedFields();
+        if (origin == 0) {
+            out.writeNoTaggedFields();
+        } else {
+            out.writeVarint(1); // one tagged field
+            out.writeVarint(0);
+            out.writeVarint(Long.BYTES);
+            out.writeLong(origin);
+        }
         return out.toByteArray();
     }
 
     public static RecordBatch decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        RecordBatch batch = new RecordBatch(in.readVarlong(), in.readVarlong(), RecordCodec.readAll(in));
-        in.skipTaggedFields();
+        long before = in.readVarlong();
+        long version = in.readVarlong();
+        List<MetadataRecord> records = RecordCodec.readAll(in);
+        long[] origin = {0};
+        in.readTaggedFields(field -> origin[0] = field.readLong());
         in.expectEnd();
-        return batch;
+        return new RecordBatch(before, version, records, origin[0]);
     }
 }

@@ -63,6 +63,8 @@ public final class Cluster {
             transaction.state.log.num.partitions=2 replica.fetch.max.bytes=65536""");
         set("state.cache.bytes=" + random.pick(List.of(16 << 10, 1 << 20)));
         set("shard.threads=" + random.between(1, 2) + " num.network.threads=" + random.between(1, 2));
+        set("metadata.topics.cache.bytes=16384 metadata.topics.flush.count="
+                + world.random("topic files").pick(List.of(1, 1, 2, 5, 100_000)));
         set("controller.quorum.voters="
                 + machines.stream()
                         .limit(VOTERS)

@@ -130,6 +130,8 @@ final class SimFile implements Inode {
 
     /** Keeps the changed size and each dirty page if {@code survives} says so. A page may also be torn between sectors. */
     void losePower(BooleanSupplier survives) {
+        mapped = null; // oracles still read the images of dead processes
+
         long newSize = size == durableSize || survives.getAsBoolean() ? size : durableSize;
         cached = Arrays.copyOf(cached, pagesFor(newSize));
         for (int i = 0; i < cached.length; i++) {

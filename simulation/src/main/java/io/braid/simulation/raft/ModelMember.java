@@ -54,7 +54,8 @@ final class ModelMember implements RaftMember {
         this.space = space;
         Thread thread = new Thread(this::run, "braid-raft-" + config.self().nodeId());
         thread.setDaemon(true);
-        this.state = new MemberState(config, thread, Snapshot.restored(config.directory()), group.nowNs());
+        this.state =
+                new MemberState(config, thread, Snapshot.restored(config.directory(), replica.topics()), group.nowNs());
     }
 
     /** Starts a member. The group keeps its log and snapshots; the directory only shows that it has started before. */
@@ -179,7 +180,7 @@ final class ModelMember implements RaftMember {
     }
 
     private void install(Snapshot snapshot) {
-        replica.install(snapshot.decode(replica.state().image()));
+        replica.install(snapshot.decode(replica.state().image(), replica.topics()));
     }
 
     private void apply(long index, RaftEntry entry) {
@@ -194,7 +195,7 @@ final class ModelMember implements RaftMember {
 
     private void takeSnapshot(long index) {
         Snapshot snapshot = Snapshot.of(index, replica.state());
-        if (!snapshot.decode(ClusterImage.EMPTY).equals(replica.state())) {
+        if (!snapshot.decode(ClusterImage.EMPTY, replica.topics()).equals(replica.state())) {
             throw new IllegalStateException("the snapshot of entry " + index + " decodes to different metadata");
         }
         group.onSnapshot(state, snapshot);

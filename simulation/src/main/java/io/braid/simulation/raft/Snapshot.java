@@ -1,16 +1,19 @@
 package io.braid.simulation.raft;
 
+import io.braid.controller.HeapTopicFiles;
 import io.braid.controller.MetadataState;
 import io.braid.controller.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.quorum.RaftDirectory;
 import io.braid.quorum.SnapshotFiles;
+import io.braid.quorum.TopicStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The metadata up to a log index, in the production encoding. Immutable. */
 record Snapshot(long index, List<byte[]> chunks) {
@@ -24,12 +27,12 @@ record Snapshot(long index, List<byte[]> chunks) {
     }
 
     /** Reads the snapshot that an offline restore has left in a metadata directory, or returns {@link #NONE}. */
-    static Snapshot restored(Path directory) throws IOException {
+    static Snapshot restored(Path directory, TopicStore topics) throws IOException {
         Path snapshots = RaftDirectory.snapshots(directory);
         if (Files.isDirectory(snapshots)) {
             for (Path file : DurableFiles.list(snapshots)) {
                 if (file.getFileName().toString().matches("snapshot\\.\\d+_\\d+")) {
-                    MetadataState state = SnapshotFiles.read(file);
+                    MetadataState state = SnapshotFiles.read(file, ClusterImage.EMPTY, topics);
                     return of(state.image().version(), state);
                 }
             }
@@ -38,8 +41,9 @@ record Snapshot(long index, List<byte[]> chunks) {
     }
 
     /** Decodes the state, which shares unchanged topics with the image that it replaces. */
-    MetadataState decode(ClusterImage replaced) {
-        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(replaced);
+    MetadataState decode(ClusterImage replaced, TopicStore topics) {
+        SnapshotCodec.Decoder decoder =
+                new SnapshotCodec.Decoder(replaced, Optional.of(new HeapTopicFiles(topics.cache())));
         chunks.forEach(decoder::accept);
         return decoder.finish();
     }

@@ -4,7 +4,10 @@ import io.braid.client.routing.RoutingTable;
 import io.braid.controller.MetadataState;
 import io.braid.controller.SnapshotCodec;
 import io.braid.image.ClusterImage;
+import io.braid.log.disk.DurableFiles;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.SnapshotFiles;
+import io.braid.quorum.TopicStore;
 import io.braid.simulation.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,14 +70,17 @@ final class SizeMeasurements {
 
     private Measured[] file() {
         try {
-            Path file = Files.createTempFile("braid-scale", ".snapshot");
-            try {
+            Path directory = Files.createTempDirectory("braid-scale");
+            Path file = directory.resolve("snapshot");
+            try (TopicStore topics =
+                    new TopicStore(NodeRuntime.SYSTEM, directory, TopicStore.Settings.DEFAULT, e -> {})) {
                 Measured writing =
-                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.write(metadata.state(), file)));
-                Measured reading = Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.read(file)));
+                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.write(metadata.state(), file, topics)));
+                Measured reading =
+                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.read(file, ClusterImage.EMPTY, topics)));
                 return new Measured[] {writing, reading};
             } finally {
-                Files.delete(file);
+                DurableFiles.deleteTree(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

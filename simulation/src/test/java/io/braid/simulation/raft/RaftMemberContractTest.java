@@ -74,7 +74,7 @@ class RaftMemberContractTest {
         MetadataState restored =
                 MetadataState.EMPTY.apply(100, TestMembers.proposal()).state();
         try (TestMembers members = new TestMembers(factory, root)) {
-            InitialSnapshot.write(restored, members.directory(first));
+            InitialSnapshot.write(restored, members.directory(first), TestMembers.topics(members.directory(first)));
             Member old = members.start(first, List.of(first));
             assertThat(old.replica().state()).isEqualTo(restored);
             MetadataState state = members.commit(1);

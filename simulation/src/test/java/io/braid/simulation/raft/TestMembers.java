@@ -10,10 +10,12 @@ import io.braid.controller.MetadataState;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.MetadataReplica;
 import io.braid.quorum.MetadataSpace;
 import io.braid.quorum.QuorumConfig;
 import io.braid.quorum.RaftMember;
+import io.braid.quorum.TopicStore;
 import io.braid.quorum.Voter;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,7 +92,8 @@ final class TestMembers implements AutoCloseable {
                 5,
                 true,
                 Optional.empty());
-        MetadataReplica replica = new MetadataReplica((reason, cause) -> failures.add(reason));
+        MetadataReplica replica =
+                new MetadataReplica(topics(config.directory()), (reason, cause) -> failures.add(reason));
         Member member =
                 new Member(self, factory.start(config, replica, new MetadataSpace(config.directory())), replica);
         running.add(member);
@@ -137,5 +140,9 @@ final class TestMembers implements AutoCloseable {
             stop(member);
         }
         assertThat(failures).isEmpty();
+    }
+
+    static TopicStore topics(Path directory) {
+        return new TopicStore(NodeRuntime.SYSTEM, directory, TopicStore.Settings.DEFAULT, e -> {});
     }
 }

@@ -11,6 +11,12 @@ public final class MemoryKeys {
     static final String PRODUCERS_ON_DISK =
             "The state of producers is on disk; state.cache.heap.percent sets the size of its cache.";
     private static final long MIN_CACHE_BYTES = 16 << 10;
+    private static final ConfigType<Long> CACHE_SIZE =
+            ConfigType.of(ConfigType.Wire.LONG, "0 or an integer of at least " + MIN_CACHE_BYTES, text -> {
+                long bytes = Long.parseLong(text.trim());
+                ConfigType.require(bytes == 0 || bytes >= MIN_CACHE_BYTES);
+                return bytes;
+            });
 
     public static final ConfigKey<Integer> REQUEST_HEAP_PERCENT = key(
             "request.heap.percent",
@@ -49,6 +55,20 @@ public final class MemoryKeys {
             "The memory limit for topics (50 bytes each plus the name), configs, users, quotas and ACLs. Above"
                     + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose"
                     + " a value that fits the smallest heap.");
+    public static final ConfigKey<Integer> TOPIC_FLUSH_COUNT = key(
+            "metadata.topics.flush.count",
+            integer(1, 10_000_000),
+            "100000",
+            "topics",
+            "The number of new or changed topics that a node collects on the heap before it writes them to a file."
+                    + " Applies from metadata.version 15.");
+    public static final ConfigKey<Long> TOPIC_CACHE_BYTES = key(
+            "metadata.topics.cache.bytes",
+            CACHE_SIZE,
+            "0",
+            "bytes",
+            "The memory for recently used topics that are stored in files. 0 selects 10% of the heap. The cache"
+                    + " uses at most half of " + MetadataBudget.SETTING + ".");
     public static final ConfigKey<Integer> STATE_CACHE_HEAP_PERCENT = key(
             "state.cache.heap.percent",
             integer(1, 100),
@@ -59,11 +79,7 @@ public final class MemoryKeys {
                     + " open transactions may use half of it.");
     public static final ConfigKey<Long> STATE_CACHE_BYTES = key(
             "state.cache.bytes",
-            ConfigType.of(ConfigType.Wire.LONG, "0 or an integer of at least " + MIN_CACHE_BYTES, text -> {
-                long bytes = Long.parseLong(text.trim());
-                ConfigType.require(bytes == 0 || bytes >= MIN_CACHE_BYTES);
-                return bytes;
-            }),
+            CACHE_SIZE,
             "0",
             "bytes",
             "Unless 0, replaces state.cache.heap.percent. Values below a few megabytes are useful only for tests.");
@@ -90,6 +106,12 @@ public final class MemoryKeys {
         return bytes > 0 ? bytes : heapBytes / 100 * values.get(STATE_CACHE_HEAP_PERCENT);
     }
 
+    /** Returns the size of the topic cache, in bytes, for a heap of the given size. */
+    public static long topicCacheBytes(ConfigValues values, long heapBytes) {
+        long bytes = values.get(TOPIC_CACHE_BYTES);
+        return Math.min(bytes > 0 ? bytes : heapBytes / 10, heapBytes / 100 * values.get(METADATA_HEAP_PERCENT) / 2);
+    }
+
     static List<ConfigKey<?>> all() {
         return List.of(
                 REQUEST_HEAP_PERCENT,
@@ -97,6 +119,8 @@ public final class MemoryKeys {
                 RESPONSE_BUFFER_PERCENT,
                 FETCH_SESSION_HEAP_PERCENT,
                 METADATA_HEAP_PERCENT,
+                TOPIC_FLUSH_COUNT,
+                TOPIC_CACHE_BYTES,
                 STATE_CACHE_HEAP_PERCENT,
                 STATE_CACHE_BYTES,
                 PARTITION_HEAP_PERCENT,

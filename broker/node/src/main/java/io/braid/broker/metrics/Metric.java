@@ -661,6 +661,20 @@ enum Metric {
             "The time between restore points, from backup.interval.ms. 0 if they are disabled."),
     METADATA_VERSION("braid.metadata.version", Kind.GAUGE, "index", "The Raft index of the current metadata image."),
     TOPICS("braid.topics", Kind.GAUGE, "topics", "The number of topics in the cluster."),
+    TOPIC_FILES(
+            "braid.metadata.topic.files", Kind.GAUGE, "files", "The number of files in which this node stores topics."),
+    TOPIC_FILE_BYTES(
+            "braid.metadata.topic.file.bytes", Kind.GAUGE, "bytes", "The total size of this node's topic files."),
+    TOPIC_CACHE_BYTES(
+            "braid.metadata.topic.cache.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The heap usage of the cache for topics in files."),
+    TOPIC_FILE_FAILURES(
+            "braid.metadata.topic.file.failures",
+            Kind.COUNTER,
+            "failures",
+            "Failed writes of topic files. New topics stay on the heap until a retry succeeds."),
     CLUSTER_BROKERS(
             "braid.cluster.brokers",
             Kind.GAUGE,

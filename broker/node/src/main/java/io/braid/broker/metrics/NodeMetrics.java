@@ -102,6 +102,10 @@ public final class NodeMetrics implements AutoCloseable {
         return new StateMetrics(meters);
     }
 
+    public TopicFileMetrics topicFiles() {
+        return new TopicFileMetrics(meters);
+    }
+
     public CleanerMetrics cleaner() {
         return cleaner;
     }

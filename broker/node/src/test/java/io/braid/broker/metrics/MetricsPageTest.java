@@ -67,6 +67,7 @@ class MetricsPageTest {
             metrics.gauges().bind(depth, "0", () -> 7);
         }
         metrics.gauges().bindRejectedSessions("fetch.session.heap.percent", () -> 0);
+        metrics.topicFiles().bind(() -> 0, () -> 0, () -> 0, () -> 0);
         metrics.gauges().bind(NodeGauges.Level.TOPICS, () -> 12);
         metrics.traffic().produced(Uuid.ZERO_UUID, 0, 0, 100);
         metrics.traffic().publish(1, id -> Optional.of("t"));

@@ -2,7 +2,9 @@ package io.braid.broker.handler;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.HeapTopicFiles;
 import io.braid.controller.MetadataBudget;
+import io.braid.controller.TopicFileAccess;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -51,5 +53,10 @@ public interface MetadataSource {
 
     default MetadataShares shares() {
         return MetadataShares.UNLIMITED;
+    }
+
+    /** Returns space for the topic files of another image, such as a restore point. The caller closes it. */
+    default TopicFileAccess temporaryTopicFiles() {
+        return new HeapTopicFiles();
     }
 }

@@ -66,7 +66,7 @@ final class BackupAttempt {
         PointIndex index = PointIndex.list(store, id.clusterId());
         Set<String> suspects = Damage.suspects(store, index);
         // A later loss changes a leader epoch, which fails the cut.
-        LostRecords.hold(metadata.runtime(), store, index, leaders);
+        LostRecords.hold(metadata, store, index, leaders);
         // Commits are held only if the brokers and the store have just responded.
         leaders.perform(Step.CHECK, PointLeaders.STEP_TIMEOUT);
         store.put(id.startedKey(), ObjectStore.Content.of(new byte[0]));

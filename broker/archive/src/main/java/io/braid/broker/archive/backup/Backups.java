@@ -275,7 +275,7 @@ public final class Backups implements Component {
     /** Returns whether all logs could be compared with the newest point. Otherwise it may be their only copy. */
     private boolean compareLogs(PointLeaders leaders) throws StoreException, InterruptedException {
         try {
-            LostRecords.hold(node.runtime(), store(), points().index(), leaders);
+            LostRecords.hold(node.metadata(), store(), points().index(), leaders);
         } catch (StoreException e) {
             throw e;
         } catch (IOException e) {
@@ -339,7 +339,7 @@ public final class Backups implements Component {
     /** Compares the shards' logs with the newest point now, and returns the index with the resulting markers. Blocks. */
     public PointIndex findLosses() throws IOException {
         try {
-            LostRecords.hold(node.runtime(), store(), points().index(), new PointLeaders(node.metadata(), this::send));
+            LostRecords.hold(node.metadata(), store(), points().index(), new PointLeaders(node.metadata(), this::send));
             return points().index();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -6,13 +6,13 @@ import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.ShardBackup;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.shard.LogHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,30 +30,34 @@ import org.slf4j.LoggerFactory;
  * @param logs the histories by shard, which must be more recent than the index
  */
 record LostRecords(
-        NodeRuntime runtime, ObjectStore store, PointIndex index, ClusterImage image, Map<Integer, LogHistory> logs) {
+        MetadataSource metadata,
+        ObjectStore store,
+        PointIndex index,
+        ClusterImage image,
+        Map<Integer, LogHistory> logs) {
     private static final Logger LOG = LoggerFactory.getLogger(LostRecords.class);
     private static final int MAX_NAMED_TOPICS = 10;
 
     /** Compares the shards that have leaders. */
-    static void hold(NodeRuntime runtime, ObjectStore store, PointIndex index, PointLeaders leaders)
+    static void hold(MetadataSource metadata, ObjectStore store, PointIndex index, PointLeaders leaders)
             throws IOException, InterruptedException {
         if (leaders.image().metadataVersion() >= MetadataVersion.BACKUP_HOLDS
                 && !index.points().isEmpty()) {
             Map<Integer, LogHistory> logs = new HashMap<>();
             leaders.collect(BackupStepRequest.Step.HISTORY, PointLeaders.STEP_TIMEOUT, LogHistory::read)
                     .forEach(log -> logs.put(log.shardId(), log));
-            new LostRecords(runtime, store, index, leaders.image(), logs).holdNewest();
+            new LostRecords(metadata, store, index, leaders.image(), logs).holdNewest();
         }
     }
 
     private void holdNewest() throws IOException {
         for (PointId id : index.newest()) {
-            Damage damage = new Damage(runtime, store, id);
+            Damage damage = new Damage(metadata.runtime(), store, id);
             if (!damage.check(id.pointKey(), () -> compare(RestorePoint.load(store, id)))
                     && !index.has(id.damagedKey())) {
                 // An unreadable point does not replace its predecessor.
                 damage.save();
-                new LostRecords(runtime, store, index.with(id.damagedKey()), image, logs).holdNewest();
+                new LostRecords(metadata, store, index.with(id.damagedKey()), image, logs).holdNewest();
             }
         }
     }
@@ -67,11 +71,13 @@ record LostRecords(
                 shards.add(shard.shardId());
             }
         }
-        shards.addAll(new MovedRecords(store, point, image)
+        shards.addAll(new MovedRecords(store, point, image, metadata)
                 .lostShards(logs.values().stream()
                         .filter(log -> !shards.contains(log.shardId()) && !index.has(id.lostKey(log.shardId())))
                         .toList()));
-        List<String> topics = shards.isEmpty() ? List.of() : remainingTopics(point.image(store, image), shards);
+        List<String> topics = shards.isEmpty()
+                ? List.of()
+                : remainingTopics(point.image(store, image, metadata.temporaryTopicFiles()), shards);
         if (!topics.isEmpty()) {
             Hold hold = Hold.forLoss(id);
             PointIndex.mark(store, hold.key());

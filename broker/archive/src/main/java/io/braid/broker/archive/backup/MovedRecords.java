@@ -1,6 +1,7 @@
 package io.braid.broker.archive.backup;
 
 import io.braid.broker.archive.point.RestorePoint;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.shard.LogHistory;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -24,7 +25,7 @@ import java.util.TreeMap;
  * Finds the shards that have lost records of a restore point which arrived through a later partition move. Such a log can
  * still contain its own part of the point, so it is compared with the catalogs of its earlier leaders. Blocks.
  */
-record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image) {
+record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, MetadataSource metadata) {
     /** Returns the shards to which the partitions of a point's topic have moved since. */
     static Set<Integer> destinations(TopicImage atPoint, TopicImage now) {
         Set<Integer> shards = new HashSet<>();
@@ -50,7 +51,7 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image) {
         }
         Set<Integer> lost = new HashSet<>();
         if (!lostEpochs.isEmpty()) {
-            ClusterImage atPoint = point.image(store, image);
+            ClusterImage atPoint = point.image(store, image, metadata.temporaryTopicFiles());
             image.relocatedTopics()
                     .forEach(now -> atPoint.topic(now.id()).ifPresent(topic -> lost.addAll(destinations(topic, now))));
             lost.removeIf(shard -> lostEpochs.getOrDefault(shard, -1)

@@ -141,7 +141,7 @@ final class RestoreDriver implements AutoCloseable {
         return OpenPoint.load(
                 new MeteredStore(node.runtime(), node.store().orElseThrow()),
                 new PointId(node.image().clusterId(), restore.point()),
-                node.image());
+                node.metadata());
     }
 
     /** Frees the partitions even while the store is down. */

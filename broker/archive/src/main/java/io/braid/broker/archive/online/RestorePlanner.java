@@ -158,7 +158,7 @@ final class RestorePlanner {
 
     private OpenPoint load(PointId point) throws IOException {
         try {
-            return OpenPoint.load(store, point, node.image());
+            return OpenPoint.load(store, point, node.metadata());
         } catch (StoreException e) {
             throw e.concernsOneObject()
                     ? new IOException(e.getMessage() + "; choose another restore point with --point", e)

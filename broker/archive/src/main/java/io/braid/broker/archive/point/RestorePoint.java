@@ -3,6 +3,7 @@ package io.braid.broker.archive.point;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.SnapshotCodec;
+import io.braid.controller.TopicFileAccess;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
@@ -12,9 +13,11 @@ import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The object that names all parts of a backup. The backup is complete if and only if this object exists. */
@@ -84,18 +87,28 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
      * Downloads the metadata.
      *
      * @param similar an image with which the result shares its equal topics, to save memory
+     * @param files receives the topic files; this method closes it
      */
-    public ClusterImage image(ObjectStore store, ClusterImage similar) throws IOException {
+    public ClusterImage image(ObjectStore store, ClusterImage similar, TopicFileAccess files) throws IOException {
+        try (files) {
+            return decode(store, similar, Optional.of(files));
+        }
+    }
+
+    private ClusterImage decode(ObjectStore store, ClusterImage similar, Optional<TopicFileAccess> files)
+            throws IOException {
         if (metadataVersion > MetadataVersion.LATEST) {
             throw new IOException("restore point " + id.name() + " has metadata.version " + metadataVersion
                     + ", but this release supports at most " + MetadataVersion.LATEST + "; use a newer release");
         }
-        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(similar);
+        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(similar, files);
         try (DataInputStream in = metadata.open(store, id.metadataPack())) {
             for (int length; (length = in.readInt()) > 0; ) {
                 decoder.accept(in.readNBytes(length));
             }
             return decoder.finish().image();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } catch (MalformedException e) {
             throw new IOException(
                     "the metadata of restore point " + id.name() + " cannot be read: " + e.getMessage(), e);
@@ -105,7 +118,7 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
     /** Reads every object that a restore needs. */
     public Damage verify(NodeRuntime runtime, ObjectStore store, ClusterImage similar) throws IOException {
         Damage damage = new Damage(runtime, store, id);
-        damage.check(id.metadataPack(), () -> image(store, similar));
+        damage.check(id.metadataPack(), () -> decode(store, similar, Optional.empty()));
         for (ShardBackup shard : shards) {
             damage.check(id.shardPack(shard.shardId()), () -> shard.verifyFiles(store, id));
             damage.checkArchive(shard, key -> true);
@@ -120,7 +133,7 @@ public record RestorePoint(PointId id, short metadataVersion, int topics, Pack m
         if (suspects.contains(id.pointKey())
                 || suspects.contains(id.metadataPack())
                 || !metadata.isListed(id.metadataPack(), sizes)) {
-            damage.check(id.metadataPack(), () -> image(store, similar));
+            damage.check(id.metadataPack(), () -> decode(store, similar, Optional.empty()));
         }
         for (ShardBackup shard : shards) {
             String key = id.shardPack(shard.shardId());

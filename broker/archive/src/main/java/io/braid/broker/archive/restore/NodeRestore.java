@@ -73,7 +73,8 @@ public record NodeRestore(
             } else {
                 plan.requireNotRestored(target, nodeId);
             }
-            ClusterImage image = point.image(source.store(), ClusterImage.EMPTY);
+
+            ClusterImage image = point.image(source.store(), ClusterImage.EMPTY, directories.topicFiles(runtime));
             MetadataState metadata = RestoredMetadata.of(
                     plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image, id, brokers);
             plan.claim(target);

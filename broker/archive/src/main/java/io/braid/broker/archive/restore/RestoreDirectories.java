@@ -2,6 +2,7 @@ package io.braid.broker.archive.restore;
 
 import io.braid.broker.config.NodeConfig;
 import io.braid.controller.MetadataState;
+import io.braid.controller.TopicFileAccess;
 import io.braid.log.LogDirectory;
 import io.braid.log.LogDirectoryException;
 import io.braid.log.config.LogConfig;
@@ -12,6 +13,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.InitialSnapshot;
+import io.braid.quorum.TopicStore;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -34,6 +36,9 @@ public final class RestoreDirectories implements AutoCloseable {
 
     private final NodeConfig config;
     private final List<LogDirectory> logs = new ArrayList<>();
+
+    /** Null until {@link #topicFiles}. */
+    private TopicStore topics;
 
     RestoreDirectories(NodeConfig config) {
         this.config = config;
@@ -123,13 +128,19 @@ public final class RestoreDirectories implements AutoCloseable {
         return logs.get(0).path().resolve("restoring-objects");
     }
 
+    /** Returns temporary space for the topic files of the restore point. */
+    TopicFileAccess topicFiles(NodeRuntime runtime) {
+        topics = new TopicStore(runtime, config.log().directories().get(0), TopicStore.Settings.DEFAULT, e -> {});
+        return topics.temporaryFiles();
+    }
+
     void writeMetadata(MetadataState state) throws IOException {
         Path directory = Files.createDirectories(config.quorum().directory().resolve(METADATA));
         if (Files.getFileStore(directory).supportsFileAttributeView("posix")) {
             Files.setPosixFilePermissions(
                     directory, PosixFilePermissions.fromString("rwx------")); // It holds SCRAM keys.
         }
-        InitialSnapshot.write(state, directory);
+        InitialSnapshot.write(state, directory, topics);
     }
 
     /** Allows the node to start. */
@@ -145,6 +156,9 @@ public final class RestoreDirectories implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (topics != null) {
+            topics.close();
+        }
         for (LogDirectory log : logs) {
             log.close();
         }

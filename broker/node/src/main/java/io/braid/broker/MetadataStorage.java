@@ -1,0 +1,71 @@
+package io.braid.broker;
+
+import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.QuorumKeys;
+import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.BrokerSession;
+import io.braid.quorum.MetadataCopy;
+import io.braid.quorum.QuorumNode;
+import io.braid.quorum.TopicStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the directory of a node's metadata: a controller's log and snapshots, or another node's copy. Stateless; blocks. */
+final class MetadataStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataStorage.class);
+
+    private MetadataStorage() {}
+
+    static Path controllerDirectory(NodeConfig config) {
+        return config.quorum().directory().resolve("metadata");
+    }
+
+    static BrokerSession.Storage ofController(NodeRuntime runtime, NodeConfig config, QuorumNode.FatalListener fatal)
+            throws NodeStartException {
+        Path directory = controllerDirectory(config);
+        try {
+            createPrivate(directory);
+        } catch (IOException e) {
+            throw new NodeStartException(StartFailure.unusable(QuorumKeys.METADATA_LOG_DIR, directory, e), e);
+        }
+        String remedy = "; if this error returns after a restart, empty " + directory
+                + " and run braid quorum replace, or restore a single controller from a backup";
+        return new BrokerSession.Storage(
+                new TopicStore(runtime, directory, settings(config), e -> fatal.onFatal(e.getMessage() + remedy, e)),
+                Optional.empty());
+    }
+
+    /** @param logDirectory a usable log directory, whose lock also covers the copy */
+    static BrokerSession.Storage ofBroker(
+            NodeRuntime runtime, NodeConfig config, Path logDirectory, QuorumNode.FatalListener fatal) {
+        Path directory = logDirectory.resolve("metadata-copy");
+        MetadataCopy copy = new MetadataCopy(directory);
+        TopicStore topics = new TopicStore(runtime, directory, settings(config), e -> {
+            copy.onCorrupt();
+            fatal.onFatal(e.getMessage() + "; restart the node, which then fetches the metadata again", e);
+        });
+        try {
+            createPrivate(directory);
+            return new BrokerSession.Storage(topics, Optional.of(copy));
+        } catch (IOException e) {
+            LOG.warn("starting without a copy of the metadata: {}", e.toString()); // a broker starts on a full disk
+            return new BrokerSession.Storage(topics, Optional.empty());
+        }
+    }
+
+    private static void createPrivate(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        OwnerOnly.restrict(directory); // the metadata contains SCRAM keys
+    }
+
+    private static TopicStore.Settings settings(NodeConfig config) {
+        return new TopicStore.Settings(
+                config.values().get(MemoryKeys.TOPIC_FLUSH_COUNT),
+                MemoryKeys.topicCacheBytes(config.values(), Runtime.getRuntime().maxMemory()));
+    }
+}

@@ -1,0 +1,133 @@
+package io.braid.quorum;
+
+import static io.braid.quorum.TestQuorum.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.braid.controller.MetadataVersion;
+import io.braid.image.TopicImage;
+import io.braid.log.disk.DurableFiles;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Timeout(180)
+class RatisInstallationTest {
+    /** The last step of an installation that reached the disk. */
+    enum Step {
+        RECEIVING,
+        RECEIVED,
+        MARKED,
+        OLD_MOVED_AWAY,
+        RENAMED,
+        OLD_DELETED,
+        SEGMENT_CLOSED,
+        PURGED
+    }
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void laggingControllerReceivesTheTopicFilesAndRestartsFromThem() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(directory, 3)
+                .snapshotEvery(5)
+                .flushEvery(2)
+                .sessionTimeout(Duration.ofMinutes(5))
+                .startAll()) {
+            BrokerSession broker = quorum.session(7);
+            broker.ready().get();
+            broker.unfence().get();
+            int lagging = quorum.followerId();
+            quorum.kill(lagging);
+            AtomicInteger next = new AtomicInteger();
+            Runnable changes = () -> IntStream.range(0, 8).forEach(i -> quorum.createTopics(next.getAndAdd(3), 3));
+            changes.run();
+            quorum.purgeLogs(changes);
+            List<TopicImage> expected = quorum.leader().node().image().topicsWithPrefix("");
+
+            for (int run = 0; run < 2; run++) {
+                QuorumNode node = quorum.start(lagging).node();
+                await("it lags", () -> node.image().topicsWithPrefix("").equals(expected));
+                assertThat(node.image().heapTopics()).isEmpty();
+                quorum.kill(lagging);
+            }
+
+            assertThat(RaftDirectory.snapshots(quorum.directory(lagging)).resolve("installed"))
+                    .exists();
+            assertThat(quorum.failed()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void controllerRestartsAfterAPowerLoss(Step last) throws Exception {
+        run(node -> TestClusters.createWithOneBroker(node));
+        Path group = RaftDirectory.group(directory);
+        Path received = receive();
+        Path old = group.resolve("sm.tmp20261229_100000_000");
+        Path open = group.resolve("current/log_inprogress_0");
+        for (Step step : EnumSet.range(Step.RECEIVING, last)) {
+            switch (step) {
+                case MARKED -> new RatisInstallation(group).prepare();
+                case OLD_MOVED_AWAY -> Files.move(group.resolve("sm"), old);
+                case RENAMED -> Files.move(received, group.resolve("sm"));
+                case OLD_DELETED -> DurableFiles.deleteTree(old);
+                case SEGMENT_CLOSED -> Files.move(open, open.resolveSibling("log_0-6"));
+                case PURGED -> Files.delete(open.resolveSibling("log_0-6"));
+                default -> {}
+            }
+        }
+        if (last == Step.RECEIVING) {
+            DurableFiles.truncate(TestReplica.topicFiles(received).get(0), 0);
+        }
+        int topics = last.compareTo(Step.MARKED) >= 0 ? 30 : 0;
+
+        run(node -> TestClusters.createTopics(node, 100, 1));
+
+        run(node -> assertThat(node.image().topicNames("", "")).hasSize(topics + 1));
+        assertThat(old).doesNotExist();
+        assertThat(received).doesNotExist();
+    }
+
+    @Test
+    void corruptTopicFileIsNotInstalled() throws Exception {
+        Path received = receive();
+        TestReplica.flipBit(TestReplica.topicFiles(received).get(0), 30);
+        assertThatThrownBy(new RatisInstallation(RaftDirectory.group(directory))::prepare)
+                .hasMessageContaining("cannot read the topic file");
+        assertThat(received).doesNotExist();
+    }
+
+    /** Creates the directory of a complete transfer, whose snapshot is ahead of the log. */
+    private Path receive() throws IOException {
+        Path source = directory.resolve("leader");
+        try (TestReplica leader = new TestReplica(source, MetadataVersion.LATEST)) {
+            leader.create(0, 50);
+            IntStream.range(0, 20).forEach(i -> leader.deleteFirst());
+            InitialSnapshot.write(leader.replica.state(), source, leader.topics);
+        }
+        Path transfers = Files.createDirectories(RaftDirectory.group(directory).resolve("tmp"));
+        return Files.move(RaftDirectory.snapshots(source), transfers.resolve("snapshot-1"));
+    }
+
+    private void run(ThrowingConsumer<QuorumNode> action) throws Exception {
+        try (QuorumNode node = QuorumNode.start(
+                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected)) {
+            node.ready().get();
+            action.accept(node);
+        }
+    }
+}
