@@ -18,6 +18,8 @@ public final class TopicCache {
 
     private final AtomicInteger serials = new AtomicInteger();
 
+    volatile Runnable onFileRead = () -> {};
+
     public TopicCache(long maxBytes) {
         this(maxBytes, corruption -> {});
     }
@@ -27,6 +29,11 @@ public final class TopicCache {
         this.found = new RowRing(maxBytes - maxBytes / ABSENT_SHARE);
         this.absent = new RowRing(maxBytes / ABSENT_SHARE);
         this.onCorruption = onCorruption;
+    }
+
+    /** Sets the action that a thread runs before it looks up or lists topics in the files. */
+    public void onFileRead(Runnable action) {
+        onFileRead = action;
     }
 
     /** Returns the heap in use. */

@@ -117,7 +117,14 @@ final class TopicFileSet {
         return topic(row);
     }
 
+    void onRead() {
+        if (size > 0) {
+            cache.onFileRead.run();
+        }
+    }
+
     private TopicRow find(String name, int hash) {
+        onRead();
         TopicRow row = null;
         for (int i = 0; row == null && i < parts.size(); i++) {
             StoredTopics part = parts.get(i);
@@ -127,6 +134,7 @@ final class TopicFileSet {
     }
 
     private TopicRow find(long idMsb, long idLsb) {
+        onRead();
         TopicRow row = null;
         for (int i = 0; row == null && i < parts.size(); i++) {
             row = parts.get(i).find(idMsb, idLsb);

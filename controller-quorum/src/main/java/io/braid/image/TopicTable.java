@@ -92,6 +92,7 @@ final class TopicTable {
 
     /** Returns the topics with a prefix in name order, starting at {@code first}. */
     <T> List<T> range(String prefix, String first, Function<TopicCursor, T> element) {
+        files.onRead();
         return TopicRange.of(parts(), prefix, first, element);
     }
 

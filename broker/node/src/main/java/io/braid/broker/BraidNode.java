@@ -247,6 +247,7 @@ public final class BraidNode implements AutoCloseable {
                 : MetadataStorage.ofBroker(
                         runtime, config, directories.keySet().iterator().next(), this::onFatal);
         TopicStore topics = opened(storage.topics());
+        topics.cache().onFileRead(metrics.topicFiles()::onRead);
         if (config.node().isController()) {
             controller = opened(ControllerRole.start(
                     runtime,

@@ -86,6 +86,9 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     @Override
     public Executor executorFor(short version, MetadataRequestData request) {
         ClusterImage image = views.image();
+        if (image.hasTopicFiles() && wantsAll(version, request)) {
+            return background;
+        }
         long partitions = image.partitionCount();
         if (partitions > SMALL_PARTITIONS && !wantsAll(version, request)) {
             partitions = 0;

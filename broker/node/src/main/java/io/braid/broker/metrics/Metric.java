@@ -670,6 +670,13 @@ enum Metric {
             Kind.GAUGE,
             "bytes",
             "The heap usage of the cache for topics in files."),
+    TOPIC_FILE_READS(
+            "braid.metadata.topic.file.reads",
+            Kind.COUNTER,
+            "reads",
+            "The number of topic lookups and listings that read topic files, by thread: network, shard or other. If"
+                    + " the first two keep growing, raise metadata.topics.cache.bytes.",
+            "thread"),
     TOPIC_FILE_FAILURES(
             "braid.metadata.topic.file.failures",
             Kind.COUNTER,

@@ -1,13 +1,20 @@
 package io.braid.broker.metrics;
 
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /** The metrics of a node's topic files. Thread-safe. */
 public final class TopicFileMetrics {
     private final Meters meters;
+    private final LongAdder networkReads = new LongAdder();
+    private final LongAdder shardReads = new LongAdder();
+    private final LongAdder otherReads = new LongAdder();
 
     TopicFileMetrics(Meters meters) {
         this.meters = meters;
+        meters.counter(Metric.TOPIC_FILE_READS, networkReads::sum, "network");
+        meters.counter(Metric.TOPIC_FILE_READS, shardReads::sum, "shard");
+        meters.counter(Metric.TOPIC_FILE_READS, otherReads::sum, "other");
     }
 
     public void bind(LongSupplier files, LongSupplier fileBytes, LongSupplier cacheBytes, LongSupplier failures) {
@@ -15,5 +22,17 @@ public final class TopicFileMetrics {
         meters.gauge(Metric.TOPIC_FILE_BYTES, fileBytes);
         meters.gauge(Metric.TOPIC_CACHE_BYTES, cacheBytes);
         meters.counter(Metric.TOPIC_FILE_FAILURES, failures::getAsLong);
+    }
+
+    /** Records a read by the calling thread. Event loops and shard threads should not wait for the disk. */
+    public void onRead() {
+        String thread = Thread.currentThread().getName();
+        if (thread.startsWith("braid-network") || thread.startsWith("admin-network")) {
+            networkReads.increment();
+        } else if (thread.startsWith("braid-shard-")) {
+            shardReads.increment();
+        } else {
+            otherReads.increment();
+        }
     }
 }

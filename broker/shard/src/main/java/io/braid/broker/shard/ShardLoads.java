@@ -74,7 +74,10 @@ public final class ShardLoads {
 
         List<HotPartition> hottest = new ArrayList<>();
         for (WriteSampler.Count count : sample.hottest()) {
-            TopicImage topic = image.topic(count.topicId()).orElse(null);
+            // A topic that has left the cache is no longer hot.
+            TopicImage topic = image.isTopicInMemory(count.topicId())
+                    ? image.topic(count.topicId()).orElse(null)
+                    : null;
             int partition = topic == null ? -1 : topic.relocations().partitionOf(count.storedAs());
             if (partition >= 0 && hottest.size() < HOT_PARTITIONS && count.weight() >= MIN_SHARE * total) {
                 int row = table.cached(topic.idMsb(), topic.idLsb(), count.storedAs());
