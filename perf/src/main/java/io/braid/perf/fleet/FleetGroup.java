@@ -4,6 +4,7 @@ import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.GroupMember;
 import io.braid.perf.measure.LoadTopics;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A consumer group with one of Braid's consumers, which counts the fleet's records. Thread-safe. */
@@ -13,9 +14,10 @@ final class FleetGroup implements AutoCloseable {
     private final AtomicLong received = new AtomicLong();
     private final GroupMember member;
 
-    FleetGroup(Brokers brokers, String name, LoadTopics topics) {
+    /** @param subscription the names of the topics, or one pattern */
+FleetGroup(Brokers brokers, String name, LoadTopics topics, List<String> subscription) {
         int[] nextOffsets = new int[topics.partitions()];
-        member = new GroupMember(ClientKind.BRAID, brokers, name, topics.names(), (topic, partition, offset, value) -> {
+        member = new GroupMember(ClientKind.BRAID, brokers, name, subscription, (topic, partition, offset, value) -> {
             int index = topics.indexOf(topic, partition);
             if (offset >= nextOffsets[index]) { // A member that rejoins can receive records again.
                 nextOffsets[index] = Math.toIntExact(offset + 1);

@@ -3,6 +3,7 @@ package io.braid.perf.fleet;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
@@ -31,17 +32,20 @@ final class GroupOffsets {
     private final Router router;
     private final LoadTopics topics;
     private final Retries retries;
-    private final int group;
+    private final IntToLongFunction offsets;
     private final String groupId;
     private String coordinator;
 
-    /** @param group the number of the group */
-    GroupOffsets(Router router, Retries retries, int group) {
+    /** Creates a numbered group, whose offsets vary by group and partition so that a misplaced offset is detected. */
+GroupOffsets(Router router, Retries retries, int group) {
+this(router, retries, router.topics().prefix() + "-readers-" + group, partition -> 1L + (partition + group) % 1_000);
+}
+
+GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction offsets) {
         this.router = router;
         this.topics = router.topics();
         this.retries = retries;
-        this.group = group;
-        this.groupId = topics.prefix() + "-readers-" + group;
+        this.groupId = groupId; this.offsets = offsets;
     }
 
     /** @param progress is increased by each committed offset */
@@ -56,7 +60,7 @@ final class GroupOffsets {
                             partitions,
                             partition -> new OffsetCommitRequestPartition()
                                     .setPartitionIndex(topics.partitionOf(partition))
-                                    .setCommittedOffset(offset(partition)),
+                                    .setCommittedOffset(offsets.applyAsLong(partition)),
                             (name, entries) ->
                                     new OffsetCommitRequestTopic().setName(name).setPartitions(entries)));
             long tookNs = call(ApiKeys.OFFSET_COMMIT, COMMIT_VERSION, request, body -> new OffsetCommitResponseData(
@@ -77,7 +81,7 @@ final class GroupOffsets {
     void verifySample() throws InterruptedException {
         int step = Math.max(1, topics.partitions() / SAMPLED_PARTITIONS);
         int[] sample = IntStream.iterate(
-                        group % step, partition -> partition < topics.partitions(), partition -> partition + step)
+                        Math.floorMod(groupId.hashCode(), step), partition -> partition < topics.partitions(), partition -> partition + step)
                 .toArray();
         var request = new OffsetFetchRequestData()
                 .setGroupId(groupId)
@@ -102,19 +106,16 @@ final class GroupOffsets {
                 if (!retries.succeeded(result.errorCode(), null)) {
                     return false;
                 }
-                if (result.committedOffset() != offset(partition)) {
+                if (result.committedOffset() != offsets.applyAsLong(partition)) {
                     throw new KafkaException(groupId + " has offset " + result.committedOffset() + " instead of "
-                            + offset(partition) + " for " + topics.at(partition));
+                            + offsets.applyAsLong(partition) + " for " + topics.at(partition));
                 }
             }
         }
         return true;
     }
 
-    /** Varies by group and partition, so that a misplaced offset is detected. */
-    private long offset(int partition) {
-        return 1L + (partition + group) % 1_000;
-    }
+    
 
     /** Retries a request to the coordinator until it succeeds, and returns the duration of the last attempt in ns. */
     private long call(ApiKeys api, short version, ApiMessage request, Predicate<ByteBufferAccessor> succeeded)
