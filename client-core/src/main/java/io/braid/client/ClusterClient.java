@@ -284,6 +284,11 @@ public final class ClusterClient implements AutoCloseable {
         return lookups.lookUp(topic);
     }
 
+    /** Adds a listener for changes to the topics that were {@linkplain #lookUp looked up}. */
+    public void addPrefixListener(PrefixListener listener) {
+        state.prefixWatch().addListener(listener);
+    }
+
     /**
      * Returns the link to a broker and starts connecting if necessary. Returns empty if the broker is not in the
      * routing table.

@@ -22,7 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Fetches the routes of topics without tracking them. Lookups use a dedicated connection, because a request on the
  * metadata connection would end the watch, which must then name all its topics again. One request is in flight at a
- * time, and the lookups that arrive meanwhile share the next one. Owned by the event loop.
+ * time, and the lookups that arrive meanwhile share the next one. Each request also serves the {@link PrefixWatch},
+ * for which an idle connection polls. Owned by the event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class RouteLookups implements BrokerLink.Listener {
@@ -34,6 +35,7 @@ final class RouteLookups implements BrokerLink.Listener {
     private final Alarm alarm;
     private final Map<String, CompletableFuture<Optional<PlacedTopic>>> waiting = new LinkedHashMap<>();
     private Optional<BrokerLink> link = Optional.empty();
+    private long pollAtNs = System.nanoTime();
     private boolean inFlight;
     private boolean down;
     private boolean closed;
@@ -54,12 +56,17 @@ final class RouteLookups implements BrokerLink.Listener {
         if (unsupported || !WatchDuty.accepts(topic)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        state.prefixWatch().cover(topic, minVersion());
         alarm.now();
         return waiting.computeIfAbsent(topic, name -> new CompletableFuture<>());
     }
 
+    private long minVersion() {
+        return Math.max(version, state.table().version());
+    }
+
     private void send() {
-        if (inFlight || waiting.isEmpty()) {
+        if (inFlight || (waiting.isEmpty() && !isPollDue())) {
             return;
         }
         List<String> names =
@@ -70,6 +77,8 @@ final class RouteLookups implements BrokerLink.Listener {
         cluster.ask(this::readyLink, "the routes of topics", to -> request(to, names))
                 .whenComplete((found, failure) -> {
                     inFlight = false;
+                    pollAtNs =
+                            System.nanoTime() + state.prefixWatch().interval().toNanos();
                     for (int i = 0; i < names.size(); i++) {
                         results.get(i).complete(Optional.ofNullable(failure == null ? found.get(names.get(i)) : null));
                     }
@@ -77,24 +86,38 @@ final class RouteLookups implements BrokerLink.Listener {
                 });
     }
 
+    /** Also sets the alarm for a poll that is not due yet. */
+    private boolean isPollDue() {
+        if (closed || !cluster.watching() || !state.prefixWatch().isNeeded()) {
+            return false;
+        }
+        if (pollAtNs - System.nanoTime() > 0) {
+            alarm.at(pollAtNs);
+            return false;
+        }
+        return true;
+    }
+
     private CompletableFuture<Map<String, PlacedTopic>> request(BrokerLink to, List<String> names) {
         if (!WatchDuty.offered(to)) {
             disconnect();
             return CompletableFuture.completedFuture(Map.of());
         }
-        long minVersion = Math.max(version, state.table().version());
-        MetadataWatchRequest request = new MetadataWatchRequest(minVersion, 0, List.of(), names);
+        long minVersion = minVersion();
+        MetadataWatchRequest request = state.prefixWatch().request(names);
         return to.send(WatchApi.KEY, WatchApi.VERSION, request, cluster.config().requestTimeout())
-                .thenApply(response -> accept((MetadataWatchResponse) response, minVersion));
+                .thenApply(response -> accept(request, (MetadataWatchResponse) response, minVersion));
     }
 
-    private Map<String, PlacedTopic> accept(MetadataWatchResponse response, long minVersion) {
+    private Map<String, PlacedTopic> accept(
+            MetadataWatchRequest request, MetadataWatchResponse response, long minVersion) {
         response.error().maybeThrow();
         if (response.version() < minVersion) {
             disconnect();
             throw Errors.LEADER_NOT_AVAILABLE.exception("the broker's metadata is older than the client's");
         }
         version = response.version();
+        state.prefixWatch().onResponse(request, response);
         RoutingTable.Delta delta = RoutingNews.delta(response);
         // A response that the watch has overtaken may lack the leader of a shard that has since got one.
         state.publish(RoutingNews.withShards(
@@ -121,6 +144,8 @@ final class RouteLookups implements BrokerLink.Listener {
 
     /** Closes the connection if its broker is no longer alive, so that no lookup waits for a timeout. */
     void onRouting(RoutingTable table) {
+        alarm.now(); // the table may have received the first topics that need polls
+
         if (link.isPresent() && !table.brokers().containsValue(link.get().node())) {
             disconnect();
         }
@@ -142,6 +167,7 @@ final class RouteLookups implements BrokerLink.Listener {
 
     void close() {
         closed = true;
+        alarm.cancel();
         disconnect();
     }
 }

@@ -28,12 +28,17 @@ final class RoutingState {
     private final Set<String> unasked = new LinkedHashSet<>();
     private final Map<String, CompletableFuture<TopicRoute>> waiting = new HashMap<>();
     private final List<ClusterClient.Listener> listeners = new ArrayList<>();
+    private final PrefixWatch prefixWatch = new PrefixWatch();
     private volatile RoutingTable table = RoutingTable.EMPTY;
     private Optional<AuthenticationException> authenticationFailure = Optional.empty();
     private long authenticationFailedNs;
 
     RoutingTable table() {
         return table;
+    }
+
+    PrefixWatch prefixWatch() {
+        return prefixWatch;
     }
 
     Set<String> inUse() {

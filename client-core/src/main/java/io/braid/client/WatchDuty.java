@@ -31,15 +31,16 @@ import org.slf4j.LoggerFactory;
  * unasked       by an introduction: a request for new topics only, which also completes the
  *               outstanding watch. New topics are batched, so 100,000 take ten requests.
  * watched       by the watch, up to its size limit
- * others        again when the table is stale or reaches its maximum age. The watch reports
- *               leader changes for the shards that they share with watched topics.
+ * others        again when the {@link PrefixWatch} names them, or the table is stale or reaches its
+ *               maximum age. The watch reports the leaders of the shards that they share with
+ *               watched topics.
  * </pre>
  *
  * <p>A missing topic is also requested with Metadata on another connection, which may create it. If any other response
  * carries a metadata version that the watch has not reported, the update is fetched from the broker that sent it.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
-final class WatchDuty implements MetadataDuty {
+final class WatchDuty implements MetadataDuty, PrefixListener {
     private static final Logger log = LoggerFactory.getLogger(WatchDuty.class);
     private static final int WAIT_MS = 10_000;
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -79,6 +80,8 @@ final class WatchDuty implements MetadataDuty {
     private boolean createPaused;
     private boolean refreshWanted;
     private boolean renewalWanted;
+    private long changedVersion; // an introduction from an older version could undo a reported change
+
     private long renewedNs = System.nanoTime();
 
     // a newer version seen on another connection
@@ -101,6 +104,7 @@ final class WatchDuty implements MetadataDuty {
         this.backoff = backoff;
         this.wake = wake;
         this.any = any;
+        state.prefixWatch().addListener(this);
     }
 
     @Override
@@ -221,7 +225,7 @@ final class WatchDuty implements MetadataDuty {
             if (response.isPresent()) {
                 apply(request, response.get());
                 if (nothing) {
-                    settle();
+                    settle(response.get().version());
                 }
             } else if (nothing) {
                 state.requestAgain(introduced);
@@ -232,6 +236,7 @@ final class WatchDuty implements MetadataDuty {
 
     private void introduce(BrokerLink link) {
         introducing = true;
+        long minVersion = changedVersion;
         state.takeUnasked(introduced, MAX_INTRODUCED_TOPICS);
         RoutingState.take(old, introduced, MAX_INTRODUCED_TOPICS);
         MetadataWatchRequest request =
@@ -239,10 +244,11 @@ final class WatchDuty implements MetadataDuty {
         send(link, request, response -> {
             introducing = false;
             boolean current = response.isPresent()
-                    && response.get().version() >= state.table().version();
+                    && response.get().version()
+                            >= Math.max(minVersion, state.table().version());
             if (current) {
                 publish(RoutingNews.introduce(state.table(), response.get()), response.get());
-                settle();
+                settle(response.get().version());
             } else {
                 state.requestAgain(introduced);
                 introduced.clear();
@@ -280,11 +286,16 @@ final class WatchDuty implements MetadataDuty {
     }
 
     /** Adds the introduced topics to the watch, unless they were released in the meantime. */
-    private void settle() {
+    private void settle(long version) {
         for (String topic : introduced) {
             if (state.inUse().contains(topic)) {
                 others.remove(topic);
-                (watched.size() < WatchApi.MAX_TOPICS || watched.contains(topic) ? watched : others).add(topic);
+                if (watched.size() < WatchApi.MAX_TOPICS || watched.contains(topic)) {
+                    watched.add(topic);
+                } else {
+                    others.add(topic);
+                    state.prefixWatch().cover(topic, version);
+                }
             }
         }
         introduced.clear();
@@ -332,6 +343,29 @@ final class WatchDuty implements MetadataDuty {
     }
 
     // ---- unwatched topics
+
+    @Override
+    public boolean hasTopics() {
+        return !others.isEmpty();
+    }
+
+    @Override
+    public void onChanged(List<String> topics, long version) {
+        for (String topic : topics) {
+            if (others.contains(topic) || introduced.contains(topic)) {
+                old.add(topic);
+            }
+        }
+        changedVersion = Math.max(changedVersion, version);
+        wake.run();
+    }
+
+    @Override
+    public void onChangesLost(long version) {
+        renewalWanted = true;
+        changedVersion = Math.max(changedVersion, version);
+        wake.run();
+    }
 
     /** Refreshes the unwatched topics when due. Returns the nanoseconds until then. */
     private long renew(long nowNs) {

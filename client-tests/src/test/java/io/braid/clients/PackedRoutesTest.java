@@ -9,6 +9,7 @@ import io.braid.client.producer.Serializer;
 import io.braid.client.routing.RoutingTable;
 import io.braid.protocol.watch.WatchApi;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -16,6 +17,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,23 @@ class PackedRoutesTest {
         assertThat(send("grown", 1)).isZero();
         assertThat(send("grown")).isEqualTo(1);
         assertThat(producer.partitionCount("grown")).isEqualTo(2);
+    }
+
+    @Test
+    void idleTopicsFollowTheirChanges() throws Exception {
+        assertThat(producer.partitionCount("t20005")).isEqualTo(1);
+
+        for (int count : List.of(2, 3)) { // The topic is packed at first, and then tracked.
+            admin.createPartitions(Map.of("t20005", NewPartitions.increaseTo(count)))
+                    .all()
+                    .get();
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> producer.partitionCount("t20005") == count);
+        }
+
+        admin.deleteTopics(List.of("t20005")).all().get();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> producer.routing().topic("t20005").isEmpty());
     }
 
     @Test

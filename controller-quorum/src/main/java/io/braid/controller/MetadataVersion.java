@@ -109,6 +109,9 @@ public final class MetadataVersion {
     /** From this level on, offset checkpoints cover the offsets of groups with many topics. */
     public static final short OFFSET_OVERFLOW = 15;
 
+    /** From this level on, a metadata watch can request the changed topics with a prefix. */
+    public static final short PREFIX_WATCHES = 15;
+
     /** From this level on, brokers claim the object store, so that a copy of the cluster cannot change it. */
     public static final short STORE_CLAIMS = 15;
 

@@ -1,6 +1,7 @@
 package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
+import io.braid.client.PrefixListener;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.watch.WatchApi;
@@ -17,13 +18,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Fetches the routes of a producer's topics. The routing table tracks as many topics as fit in a metadata watch. Further
- * topics are {@linkplain TopicStates packed} if they have one partition. A packed route is refreshed only if a send finds
- * it too old, or if it has batches after a routing error, so idle topics cause no requests.
+ * topics are {@linkplain TopicStates packed} if they have one partition. A packed route is refreshed only if the topic changes,
+ * if a send finds it too old, or if it has batches after a routing error, so idle topics cause no lookups.
  *
  * <p>Owned by the event loop; any thread may call {@link #find}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
-final class TopicRoutes {
+final class TopicRoutes implements PrefixListener {
     /** Refreshes are collected for this long, so that they share a request. */
     private static final long REFRESH_DELAY_MS = 100;
 
@@ -104,7 +105,10 @@ final class TopicRoutes {
     }
 
     private TopicState pack(TopicRoute route) {
-        anyPacked = true;
+        if (!anyPacked) {
+            anyPacked = true;
+            cluster.addPrefixListener(this);
+        }
         TopicState topic = tracked.get(route.name());
         return topic != null ? topic : shared.call(accumulator -> accumulator.pack(route, nowS()));
     }
@@ -117,6 +121,26 @@ final class TopicRoutes {
             stale = true;
             scheduleRefresh();
         }
+    }
+
+    @Override
+    public boolean hasTopics() {
+        return anyPacked;
+    }
+
+    @Override
+    public void onChanged(List<String> topics, long version) {
+        shared.call(accumulator ->
+                        topics.stream().filter(accumulator.topics()::isPacked).toList())
+                .forEach(this::onAged);
+    }
+
+    @Override
+    public void onChangesLost(long version) {
+        shared.call(accumulator -> {
+            accumulator.topics().expirePacked(nowS());
+            return null;
+        });
     }
 
     private void onAged(String name) {

@@ -24,6 +24,9 @@ final class TopicStates {
     private PackedTopics packed = new PackedTopics();
     private int nextIndex;
 
+    /** Routes that were fetched before this second may have missed a change. */
+    private long validFromS = Long.MIN_VALUE;
+
     /** The packed topics before {@link #listedUpTo}, as objects. Empty until the application requests the routing table. */
     private ExtendedRouting listed = new ExtendedRouting();
 
@@ -69,14 +72,15 @@ final class TopicStates {
     /**
      * Returns a handle for a packed topic, or null.
      *
-     * @param refresh receives the name, once, if the route is at least {@code maxAgeS} old
+     * @param refresh receives the name, once, if the route has expired or is at least {@code maxAgeS} old
      */
     TopicState findPacked(String name, int nowS, long maxAgeS, Consumer<String> refresh) {
         int entry = packed.find(name);
         if (entry == PackedTopics.NO_ENTRY) {
             return null;
         }
-        if (Math.abs(nowS - packed.fetchedS(entry)) >= maxAgeS) {
+        int fetchedS = packed.fetchedS(entry);
+        if (Math.abs(nowS - fetchedS) >= maxAgeS || fetchedS < Math.min(nowS, validFromS)) {
             packed.fetchedS(entry, nowS);
             refresh.accept(name);
         }
@@ -119,10 +123,16 @@ final class TopicStates {
         refreshed.clear();
         listedUpTo = packed.forEachFrom(listedUpTo, added::add);
         added.removeIf(route -> tracked.containsKey(route.name()));
-        return listedUpTo == 0
-                ? table
-                : listed.extend(
-                        table, added, name -> !tracked.containsKey(name) && packed.find(name) != PackedTopics.NO_ENTRY);
+        return listedUpTo == 0 ? table : listed.extend(table, added, this::isPacked);
+    }
+
+    boolean isPacked(String name) {
+        return !tracked.containsKey(name) && packed.find(name) != PackedTopics.NO_ENTRY;
+    }
+
+    /** Causes the next send to each packed topic to refresh its route, but at most once per second. */
+    void expirePacked(int nowS) {
+        validFromS = nowS + 1L;
     }
 
     List<String> activeNames() {

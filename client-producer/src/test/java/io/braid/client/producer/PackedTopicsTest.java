@@ -42,6 +42,18 @@ class PackedTopicsTest {
         assertThat(refreshed).containsExactly("used");
     }
 
+    @Test
+    void expiredRouteIsRefreshedOnce() {
+        TopicStates topics = new TopicStates(Long.MAX_VALUE);
+        List<String> refreshed = new ArrayList<>();
+        topics.pack(PlacedTopic.inShard("used", Tables.ID, 0), 5);
+
+        topics.expirePacked(5);
+        IntStream.of(5, 6, 6, 7).forEach(nowS -> topics.findPacked("used", nowS, 300, refreshed::add));
+
+        assertThat(refreshed).containsExactly("used");
+    }
+
     private static String name(int i) {
         return i == 7 ? "x".repeat(249) : "device-" + i;
     }

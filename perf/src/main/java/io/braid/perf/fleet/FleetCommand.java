@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
             "  partitions  nothing else",
             "  producers   once from each producer",
             "  groups      then each group commits an offset for every partition",
-            "  topics      each is a topic, created by that write and read through a view", "              or by --read-group",
+            "  topics      each is a topic, created by that write and read through a view",
+            "              or by --read-group",
             "  retention   then like append, with retention.ms=60000, segment.ms=1000",
             "  compaction  then like append, with cleanup.policy=compact",
             "  soak        like retention, while one node is killed and one is replaced",
@@ -142,7 +143,9 @@ public final class FleetCommand extends PerfCommand {
         require(!onlyKafka || kafkaHome.isPresent(), "--only-kafka requires --beside-kafka");
         require(kafkaHome.map(Files::isDirectory).orElse(true), "--beside-kafka must be a directory");
         for (List<Scenario> cluster : clusters) {
-            require(options.idleTopics.isEmpty() || (cluster.get(0) == Scenario.TOPICS && bootstrap.isEmpty()), "--idle-topics requires the topics scenario, without --bootstrap");
+            require(
+                    options.idleTopics.isEmpty() || (cluster.get(0) == Scenario.TOPICS && bootstrap.isEmpty()),
+                    "--idle-topics requires the topics scenario, without --bootstrap");
             int replicas = options.replicas(cluster.get(0));
             require(nodes.orElse(replicas) >= replicas, "--nodes must be at least " + replicas + ", the replica count");
             require(cluster.get(0) != Scenario.SOAK || replicas >= 3, "soak requires at least three replicas");
@@ -293,7 +296,7 @@ public final class FleetCommand extends PerfCommand {
                 .put("recordBytes", options.recordBytes)
                 .put("configs", pairs(options.configs(first)));
         options.idleTopics.ifPresent(count -> line.put("idleTopics", (long) count * topics.topics()));
-target.nodes().ifPresent(started -> line.put("nodes", started.cluster().size())
+        target.nodes().ifPresent(started -> line.put("nodes", started.cluster().size())
                 .put("heap", heap)
                 .put("settings", pairs(target.kafka() ? Map.of() : settings)));
         return line;

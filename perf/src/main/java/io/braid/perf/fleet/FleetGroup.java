@@ -15,7 +15,7 @@ final class FleetGroup implements AutoCloseable {
     private final GroupMember member;
 
     /** @param subscription the names of the topics, or one pattern */
-FleetGroup(Brokers brokers, String name, LoadTopics topics, List<String> subscription) {
+    FleetGroup(Brokers brokers, String name, LoadTopics topics, List<String> subscription) {
         int[] nextOffsets = new int[topics.partitions()];
         member = new GroupMember(ClientKind.BRAID, brokers, name, subscription, (topic, partition, offset, value) -> {
             int index = topics.indexOf(topic, partition);

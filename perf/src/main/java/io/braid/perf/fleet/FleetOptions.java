@@ -29,10 +29,13 @@ final class FleetOptions {
                     + " Apache Kafka).")
     private Optional<Integer> topics = Optional.empty();
 
-    @Option(names = "--idle-topics", paramLabel = "N", description = "In the topics scenario, first create each topic together with N topics that stay empty.")
-Optional<Integer> idleTopics = Optional.empty();
+    @Option(
+            names = "--idle-topics",
+            paramLabel = "N",
+            description = "In the topics scenario, first create each topic together with N topics that stay empty.")
+    Optional<Integer> idleTopics = Optional.empty();
 
-@Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: 1; soak: 3).")
+    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: 1; soak: 3).")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
@@ -101,8 +104,10 @@ Optional<Integer> idleTopics = Optional.empty();
         if (counts.anyMatch(count -> count < 1) || warmUpSeconds < 0) {
             return Optional.of("counts, rates and durations must be positive; only --warm-up may be 0");
         }
-        if (idleTopics.orElse(0) < 0) { return Optional.of("--idle-topics must not be negative"); }
-if (recordBytes < RecordPattern.MIN_VALUE_BYTES || recordBytes > MAX_RECORD_BYTES) {
+        if (idleTopics.orElse(0) < 0) {
+            return Optional.of("--idle-topics must not be negative");
+        }
+        if (recordBytes < RecordPattern.MIN_VALUE_BYTES || recordBytes > MAX_RECORD_BYTES) {
             return Optional.of(
                     "--record-bytes must be from " + RecordPattern.MIN_VALUE_BYTES + " to " + MAX_RECORD_BYTES);
         }

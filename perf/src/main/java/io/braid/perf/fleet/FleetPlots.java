@@ -90,7 +90,8 @@ final class FleetPlots {
         Object first = line.get("filledBy");
         return scenario
                 + (first.equals(scenario) || first.equals("partitions") ? "" : " after " + first)
-                + (line.getOrDefault("idleTopics", 0L).equals(0L) ? "" : ", with idle topics") + (line.get("replicas").equals(1L) ? "" : ", " + line.get("replicas") + " replicas")
+                + (line.getOrDefault("idleTopics", 0L).equals(0L) ? "" : ", with idle topics")
+                + (line.get("replicas").equals(1L) ? "" : ", " + line.get("replicas") + " replicas")
                 + (line.getOrDefault("heap", "1g").equals("1g") ? "" : ", " + line.get("heap") + " heap");
     }
 }

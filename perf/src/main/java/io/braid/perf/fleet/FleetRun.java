@@ -65,17 +65,24 @@ final class FleetRun implements AutoCloseable {
     /** Creates the topics and writes a record to every partition; in {@code producers}, one from every producer. */
     void fill(ResultLine line) throws StepFailed {
         boolean onFirstWrite = first == Scenario.TOPICS && options.idleTopics.isEmpty();
-if (options.idleTopics.isPresent()) {
-IdleTopics all = new IdleTopics(topics, options.idleTopics.get());
-line.put("createSeconds", steps.run("creating topics", all.total(), () -> all.create(target.brokers(), options.limit(), steps.progress())));
-} else if (!onFirstWrite) {
+        if (options.idleTopics.isPresent()) {
+            IdleTopics all = new IdleTopics(topics, options.idleTopics.get());
+            line.put(
+                    "createSeconds",
+                    steps.run(
+                            "creating topics",
+                            all.total(),
+                            () -> all.create(target.brokers(), options.limit(), steps.progress())));
+        } else if (!onFirstWrite) {
             line.put("createSeconds", steps.run("creating partitions", topics.partitions(), () -> {
                 try (Admin admin = target.brokers().admin()) {
                     topics.create(admin, options.configs(first), steps.progress()::set);
                 }
             }));
         }
-        if (first != Scenario.TOPICS) { group = options.readGroup.map(name -> new FleetGroup(target.brokers(), name, topics, topics.names())); }
+        if (first != Scenario.TOPICS) {
+            group = options.readGroup.map(name -> new FleetGroup(target.brokers(), name, topics, topics.names()));
+        }
         steps.run("obtaining producer ids", 0, () -> writer.initProducers(options.producers(first), retries));
         int rounds = first == Scenario.PRODUCERS ? options.producers(first) : 1;
         long records = (long) rounds * topics.partitions();
@@ -156,21 +163,26 @@ line.put("createSeconds", steps.run("creating topics", all.total(), () -> all.cr
     }
 
     /** Reads all topics by pattern. The member commits its last offsets when it closes. */
-private void readAsGroup(String name, ResultLine line) throws StepFailed {
-double seconds = steps.run("reading as a group", topics.partitions(), () -> {
-try (FleetGroup member = new FleetGroup(target.brokers(), name, topics, List.of(topics.prefix() + "-.*"))) {
-member.await(topics.partitions(), steps.progress());
-}});
-line.put("groupRecords", topics.partitions()).put("groupRecordsPerS", topics.partitions() / seconds);
-verifyReadGroup(name);
-}
+    private void readAsGroup(String name, ResultLine line) throws StepFailed {
+        double seconds = steps.run("reading as a group", topics.partitions(), () -> {
+            try (FleetGroup member = new FleetGroup(target.brokers(), name, topics, List.of(topics.prefix() + "-.*"))) {
+                member.await(topics.partitions(), steps.progress());
+            }
+        });
+        line.put("groupRecords", topics.partitions()).put("groupRecordsPerS", topics.partitions() / seconds);
+        verifyReadGroup(name);
+    }
 
-private double verifyReadGroup(String name) throws StepFailed {
-return steps.run("reading committed offsets", 0, () -> new GroupOffsets(router, retries, name, partition -> 1).verifySample());
-}
+    private double verifyReadGroup(String name) throws StepFailed {
+        return steps.run("reading committed offsets", 0, () -> new GroupOffsets(router, retries, name, partition -> 1)
+                .verifySample());
+    }
 
-private void readTopics(ResultLine line) throws StepFailed {
-if (options.readGroup.isPresent()) { readAsGroup(options.readGroup.get(), line); return; }
+    private void readTopics(ResultLine line) throws StepFailed {
+        if (options.readGroup.isPresent()) {
+            readAsGroup(options.readGroup.get(), line);
+            return;
+        }
         if (target.kafka()) {
             verify(line, suspendRetention()); // Apache Kafka has no views.
             return;
@@ -233,8 +245,10 @@ if (options.readGroup.isPresent()) { readAsGroup(options.readGroup.get(), line);
             line.put("killedReadyMs", (System.nanoTime() - startedNs) / 1e6)
                     .put("killedCpuMs", ProcessStats.cpuSeconds(pids()) * 1e3);
         });
-        if (first == Scenario.TOPICS && options.readGroup.isPresent()) { line.put("offsetsReadMs", verifyReadGroup(options.readGroup.get()) * 1e3); }
-int writes = Math.min(WRITES_AFTER_RESTART, topics.partitions());
+        if (first == Scenario.TOPICS && options.readGroup.isPresent()) {
+            line.put("offsetsReadMs", verifyReadGroup(options.readGroup.get()) * 1e3);
+        }
+        int writes = Math.min(WRITES_AFTER_RESTART, topics.partitions());
         line.put(
                 "coldRecordsPerS",
                 writes / steps.run("writing again", writes, () -> writer.writeInOrder(writes, false)));

@@ -37,15 +37,20 @@ final class GroupOffsets {
     private String coordinator;
 
     /** Creates a numbered group, whose offsets vary by group and partition so that a misplaced offset is detected. */
-GroupOffsets(Router router, Retries retries, int group) {
-this(router, retries, router.topics().prefix() + "-readers-" + group, partition -> 1L + (partition + group) % 1_000);
-}
+    GroupOffsets(Router router, Retries retries, int group) {
+        this(
+                router,
+                retries,
+                router.topics().prefix() + "-readers-" + group,
+                partition -> 1L + (partition + group) % 1_000);
+    }
 
-GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction offsets) {
+    GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction offsets) {
         this.router = router;
         this.topics = router.topics();
         this.retries = retries;
-        this.groupId = groupId; this.offsets = offsets;
+        this.groupId = groupId;
+        this.offsets = offsets;
     }
 
     /** @param progress is increased by each committed offset */
@@ -81,7 +86,9 @@ GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction o
     void verifySample() throws InterruptedException {
         int step = Math.max(1, topics.partitions() / SAMPLED_PARTITIONS);
         int[] sample = IntStream.iterate(
-                        Math.floorMod(groupId.hashCode(), step), partition -> partition < topics.partitions(), partition -> partition + step)
+                        Math.floorMod(groupId.hashCode(), step),
+                        partition -> partition < topics.partitions(),
+                        partition -> partition + step)
                 .toArray();
         var request = new OffsetFetchRequestData()
                 .setGroupId(groupId)
@@ -114,8 +121,6 @@ GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction o
         }
         return true;
     }
-
-    
 
     /** Retries a request to the coordinator until it succeeds, and returns the duration of the last attempt in ns. */
     private long call(ApiKeys api, short version, ApiMessage request, Predicate<ByteBufferAccessor> succeeded)

@@ -27,7 +27,9 @@ record IdleTopics(LoadTopics topics, int perActive) {
     private static final int CONNECTIONS = 3;
 
     /** Returns the number of active and idle topics. */
-    long total() { return topics.topics() * (perActive + 1L); }
+    long total() {
+        return topics.topics() * (perActive + 1L);
+    }
 
     /** @param progress is increased by each created topic */
     void create(Brokers brokers, Duration limit, AtomicLong progress) {
@@ -56,12 +58,16 @@ record IdleTopics(LoadTopics topics, int perActive) {
         for (long number = from; number < to; number++) {
             String active = topics.topic((int) (number / (perActive + 1L)));
             long idle = number % (perActive + 1L);
-            created.add(new CreatableTopic().setName(idle == 0 ? active : active + "." + idle).setNumPartitions(1).setReplicationFactor((short) topics.replicas()));
+            created.add(new CreatableTopic()
+                    .setName(idle == 0 ? active : active + "." + idle)
+                    .setNumPartitions(1)
+                    .setReplicationFactor((short) topics.replicas()));
         }
         return new CreateTopicsRequestData().setTopics(created);
     }
 
-    private static void send(Router router, Retries retries, CreateTopicsRequestData request) throws InterruptedException {
+    private static void send(Router router, Retries retries, CreateTopicsRequestData request)
+            throws InterruptedException {
         retries.start();
         ByteBufferAccessor body;
         do {
@@ -71,6 +77,8 @@ record IdleTopics(LoadTopics topics, int perActive) {
     }
 
     private static boolean allExist(CreateTopicsResponseData response, Retries retries) {
-        return response.topics().stream().allMatch(topic -> topic.errorCode() == Errors.TOPIC_ALREADY_EXISTS.code() || retries.succeeded(topic.errorCode(), topic.errorMessage()));
+        return response.topics().stream()
+                .allMatch(topic -> topic.errorCode() == Errors.TOPIC_ALREADY_EXISTS.code()
+                        || retries.succeeded(topic.errorCode(), topic.errorMessage()));
     }
 }

@@ -21,7 +21,7 @@ public final class WatchApi {
 
     public static final String DIRECT_NAME = "DirectBrokers";
 
-    /** The maximum number of topics in one watch. A client refreshes any further topics separately. */
+    /** The maximum number of topics in one watch. A client covers any further topics with a prefix. */
     public static final int MAX_TOPICS = 20_000;
 
     /** The maximum time that a broker keeps a watch pending, in milliseconds. */

@@ -5,6 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -139,6 +140,12 @@ public final class WatchHandler implements ApiHandler {
             ctx.reply(MetadataWatchResponse.failed(Errors.INVALID_REQUEST));
             return;
         }
+        if (request.maxWaitMs() == 0
+                || !request.added().isEmpty()
+                || request.prefix().isPresent()) {
+            reply(ctx);
+            return;
+        }
         WatchHistory.State state = state(request);
         ClusterImage image = state.image();
         int waitMs = Math.min(request.maxWaitMs(), WatchApi.MAX_WAIT_MS);
@@ -146,7 +153,7 @@ public final class WatchHandler implements ApiHandler {
         if (lagging) {
             waitMs = Math.min(waitMs, LAG_WAIT_MS);
         }
-        if (waitMs == 0 || !request.added().isEmpty() || stopped || hasChanges(ctx, state)) {
+        if (stopped || hasChanges(ctx, state)) {
             reply(ctx);
         } else if (waitingTopics.get() + request.known().size() > MAX_WAITING_TOPICS || ctx.isMemoryScarce()) {
             ctx.reply(MetadataWatchResponse.failed(Errors.THROTTLING_QUOTA_EXCEEDED));
@@ -172,6 +179,7 @@ public final class WatchHandler implements ApiHandler {
         return request.maxWaitMs() >= 0
                 && request.afterVersion() >= MetadataWatchRequest.FROM_NOTHING
                 && request.known().size() + request.added().size() <= WatchApi.MAX_TOPICS
+                && request.prefix().orElse("").length() <= MAX_NAME_LENGTH
                 && request.known().stream().allMatch(WatchHandler::isName)
                 && request.added().stream().allMatch(WatchHandler::isName);
     }
@@ -203,12 +211,10 @@ public final class WatchHandler implements ApiHandler {
 
     private void reply(RequestContext ctx) {
         MetadataWatchRequest request = request(ctx);
-        Runnable task = ctx.confined(() -> {
-            WatchHistory.State state = state(request);
-            var difference = history.differenceFor(state, request.afterVersion(), request.known());
-            ctx.reply(responses.response(Caller.of(ctx), state.image(), request, difference));
-        });
-        if (request.known().size() + request.added().size() <= FEW_TOPICS) {
+        Runnable task = ctx.confined(() -> ctx.reply(response(Caller.of(ctx), request)));
+        boolean listsChanges = request.prefix().isPresent()
+                && request.afterVersion() < metadata.image().version();
+        if (!listsChanges && request.known().size() + request.added().size() <= FEW_TOPICS) {
             task.run();
             return;
         }
@@ -217,6 +223,17 @@ public final class WatchHandler implements ApiHandler {
         } catch (RejectedExecutionException e) {
             ctx.close("too many large requests in flight");
         }
+    }
+
+    private MetadataWatchResponse response(Caller caller, MetadataWatchRequest request) {
+        WatchHistory.State state = state(request);
+        var difference = history.differenceFor(state, request.afterVersion(), request.known());
+        MetadataWatchResponse response = responses.response(caller, state.image(), request, difference);
+        return request.prefix()
+                .filter(prefix -> state.image().metadataVersion() >= MetadataVersion.PREFIX_WATCHES)
+                .map(prefix -> responses.withChanged(
+                        response, caller, prefix, history.changedTopics(state, request.afterVersion())))
+                .orElse(response);
     }
 
     private void onImage(ClusterImage before, ClusterImage after) {

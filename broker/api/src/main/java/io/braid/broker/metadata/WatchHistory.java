@@ -116,6 +116,14 @@ public final class WatchHistory {
         return state.difference().map(found -> merge(List.of(found, new Difference(ShardIds.NONE, missing, Set.of()))));
     }
 
+    /**
+     * Returns the names of the topics that changed after a version. Returns empty if the changes are too old, or if this
+     * node skipped that version and therefore does not know its topics.
+     */
+    public Optional<Set<String>> changedTopics(State state, long afterVersion) {
+        return state.difference().filter(known -> !skipped(afterVersion)).map(Difference::topics);
+    }
+
     private synchronized boolean skipped(long version) {
         for (Iterator<Change> each = changes.descendingIterator(); each.hasNext(); ) {
             Change change = each.next();

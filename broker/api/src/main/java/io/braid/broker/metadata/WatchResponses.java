@@ -9,6 +9,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
+import io.braid.protocol.watch.MetadataWatchResponse.Coverage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.apache.kafka.common.protocol.Errors;
 /** Builds the responses to metadata watches. Thread-safe. */
 public final class WatchResponses {
     private static final int NO_LEADER = -1;
+
+    /** The maximum size of the names that one response lists for a prefix. */
+    static final int MAX_CHANGED_BYTES = 512 << 10;
 
     private record Described(TopicImage topic, MetadataWatchResponse.Topic response) {}
 
@@ -109,6 +113,22 @@ public final class WatchResponses {
                 removedBrokers,
                 shards(image, visible, WatchScope.of(image, described), difference),
                 topics);
+    }
+
+    /**
+     * Adds the changed topics with a prefix that the caller may describe.
+     *
+     * @param changed empty if the changes are unknown
+     */
+    MetadataWatchResponse withChanged(
+            MetadataWatchResponse response, Caller caller, String prefix, Optional<Set<String>> changed) {
+        return changed.map(all -> visible(
+                        caller,
+                        all.stream().filter(name -> name.startsWith(prefix)).toList()))
+                .filter(names ->
+                        names.stream().mapToLong(name -> name.length() + 1L).sum() <= MAX_CHANGED_BYTES)
+                .map(names -> response.withChanged(Coverage.COMPLETE, names))
+                .orElseGet(() -> response.withChanged(Coverage.LOST, List.of()));
     }
 
     private MetadataWatchResponse.Topic topic(Caller caller, ClusterImage image, String name) {

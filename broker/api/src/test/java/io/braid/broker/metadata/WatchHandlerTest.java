@@ -14,6 +14,7 @@ import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
+import io.braid.protocol.watch.MetadataWatchResponse.Coverage;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.quorum.ImageListener;
 import io.netty.util.concurrent.DefaultEventExecutor;
@@ -21,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -73,8 +75,16 @@ class WatchHandlerTest {
 
     private CompletableFuture<MetadataWatchResponse> watch(
             long after, int waitMs, List<String> known, List<String> added) throws Exception {
+        return watch(new MetadataWatchRequest(after, waitMs, known, added));
+    }
+
+    private MetadataWatchResponse changes(long after, String prefix) throws Exception {
+        return get(
+                watch(new MetadataWatchRequest(after, LONG_MS, List.of(), List.of()).withPrefix(Optional.of(prefix))));
+    }
+
+    private CompletableFuture<MetadataWatchResponse> watch(MetadataWatchRequest request) throws Exception {
         CompletableFuture<MetadataWatchResponse> reply = new CompletableFuture<>();
-        MetadataWatchRequest request = new MetadataWatchRequest(after, waitMs, known, added);
         Fixture.Replies sink = new Fixture.Replies();
         RequestContext ctx = new RequestContext(
                 connection, WatchApi.KEY, WatchApi.VERSION, "test", request, new io.braid.protocol.network.ReplySink() {
@@ -307,5 +317,33 @@ class WatchHandlerTest {
         assertThat(get(watch(before.version(), 0, List.of("brief"), List.of())).topics())
                 .isEmpty();
         assertThat(response.full()).isFalse();
+    }
+
+    @Test
+    void prefixReturnsVisibleChangesWithoutWaiting() throws Exception {
+        create("sensor-1", 1);
+        long version = fixture.image().version();
+        List.of("sensor-2", "secret", "other").forEach(name -> create(name, 1));
+
+        MetadataWatchResponse response = changes(version, "se");
+
+        assertThat(response.coverage()).isEqualTo(Coverage.COMPLETE);
+        assertThat(response.changed()).containsExactly("sensor-2");
+        assertThat(changes(response.version(), "").changed()).isEmpty();
+        assertThat(changes(version, "x".repeat(250)).error()).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    @Test
+    void changesAreLostIfTooOldTooManyOrAfterSkippedVersion() throws Exception {
+        ClusterImage before = fixture.image();
+        for (int i = 0; i < WatchResponses.MAX_CHANGED_BYTES / 240; i++) {
+            fixture.create("x".repeat(240) + i, 1);
+        }
+        listener.onImage(before, fixture.image());
+
+        assertThat(changes(before.version(), "y").coverage()).isEqualTo(Coverage.COMPLETE);
+        assertThat(changes(before.version(), "x").coverage()).isEqualTo(Coverage.LOST);
+        assertThat(changes(before.version() - 1, "y").coverage()).isEqualTo(Coverage.LOST);
+        assertThat(changes(before.version() + 1, "y").coverage()).isEqualTo(Coverage.LOST);
     }
 }

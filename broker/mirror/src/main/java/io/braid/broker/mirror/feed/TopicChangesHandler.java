@@ -50,8 +50,9 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
         }
         WatchHistory.State state =
                 node.history().since(request.afterVersion(), node.metadata().image());
-        return CompletableFuture.completedFuture(state.difference()
-                .map(changed -> page(state.image(), changedNames(changed.topics(), prefixes, request.after())))
+        return CompletableFuture.completedFuture(node.history()
+                .changedTopics(state, request.afterVersion())
+                .map(changed -> page(state.image(), changedNames(changed, prefixes, request.after())))
                 .orElseGet(() -> new TopicChangesResponse(Errors.OFFSET_OUT_OF_RANGE)));
     }
 

@@ -55,6 +55,12 @@ final class TopicFeed {
     /** The metadata version up to which all changes were passed on. */
     private long version = TopicChangesRequest.ALL;
 
+    /** The newest metadata version of any page that was passed on. */
+    private long pagesVersion = TopicChangesRequest.ALL;
+
+    /** Whether pages after {@link #version} came from another broker, whose versions the current one may have skipped. */
+    private boolean switchedAhead;
+
     private Map<String, String> defaults = Map.of();
     private NavigableMap<String, Map<String, String>> rules = new TreeMap<>();
     private long rulesHash;
@@ -86,6 +92,7 @@ final class TopicFeed {
     boolean topics(boolean all, Consumer<List<SourceTopic>> pages) {
         TopicChangesResponse state = chooseBroker();
         boolean complete = all
+                || switchedAhead
                 || version == TopicChangesRequest.ALL
                 || !state.defaults().equals(defaults)
                 || stalePrefixes.size() > MAX_STALE_PREFIXES;
@@ -99,6 +106,7 @@ final class TopicFeed {
             read(stalePrefixes.stream().flatMap(this::withinLink).toList(), TopicChangesRequest.ALL, pages);
         }
         stalePrefixes.clear();
+        switchedAhead = false;
         version = state.view().version(); // later changes may have been read too, and are then read again
         return complete;
     }
@@ -134,6 +142,7 @@ final class TopicFeed {
                 .findFirst()
                 .orElseThrow(() -> new SyncException(
                         "cannot read the changed topics, because no broker of the source reaches its controllers"));
+        switchedAhead |= broker != state.view().broker() && pagesVersion > version;
         broker = state.view().broker();
         followRules(state);
         return state;
@@ -186,6 +195,7 @@ final class TopicFeed {
                 throw new SyncException("cannot read the changed topics, because a broker of the source has stopped");
             }
             followRules(page);
+            pagesVersion = Math.max(pagesVersion, page.view().version());
             Map<List<String>, Map<String, String>> inherited = new HashMap<>();
             List<SourceTopic> topics = page.topics().stream()
                     .map(topic -> convert(topic, inherited))
