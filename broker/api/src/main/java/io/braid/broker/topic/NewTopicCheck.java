@@ -27,11 +27,11 @@ import org.apache.kafka.common.requests.ApiError;
  */
 final class NewTopicCheck {
 
-    private final TopicConfigs configs;
+    private final NewTopicConfigs configs;
     private final int maxPartitions;
 
     NewTopicCheck(TopicConfigs configs, int maxPartitions) {
-        this.configs = configs;
+        this.configs = new NewTopicConfigs(configs);
         this.maxPartitions = maxPartitions;
     }
 
@@ -81,7 +81,7 @@ final class NewTopicCheck {
         }
         Map<String, String> own = overrides(topic);
         List<ConfigProblem> problems =
-                new ArrayList<>(configs.check(own, TopicCreator.withRules(image, topic.name(), own), dynamic));
+                new ArrayList<>(configs.check(image, dynamic, topic.name(), own).problems());
         own.forEach((key, value) -> CleanupPolicy.checkItems(key, value).ifPresent(problems::add));
         return problems.isEmpty()
                 ? Optional.empty()

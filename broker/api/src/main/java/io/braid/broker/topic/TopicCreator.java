@@ -35,6 +35,7 @@ public final class TopicCreator {
     private final int nodeId;
     private final MetadataSource metadata;
     private final TopicConfigs configs;
+    private final NewTopicConfigs newConfigs;
     private final TopicDefaults defaults;
     private final PoolPolicy policy;
 
@@ -44,6 +45,7 @@ public final class TopicCreator {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.configs = configs;
+        this.newConfigs = new NewTopicConfigs(configs);
         this.defaults = defaults;
         this.policy = policy;
     }
@@ -87,9 +89,7 @@ public final class TopicCreator {
             // A manually created internal topic must not lose data such as committed offsets to time-based retention.
             overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);
         }
-        Map<String, String> all = withRules(image, name, overrides);
-        boolean compacted = configs.check(overrides, all, dynamic).isEmpty()
-                && configs.effective(TopicKeys.CLEANUP, all, dynamic).contains("compact");
+        boolean compacted = newConfigs.check(image, dynamic, name, overrides).compacted();
         return new NewTopic(
                 metadata.runtime().randomUuid(),
                 name,
