@@ -81,7 +81,7 @@ public final class WatchHandler implements ApiHandler {
             List<String> visible = responses.visible(Caller.of(ctx), request.known());
             names = new HashSet<>(visible);
             // Looking up thousands of topics would stall the event loop for each renewal, while shards rarely change.
-            scope = visible.size() > FEW_TOPICS ? shard -> true : WatchScope.of(image, visible)::contains;
+            scope = visible.size() > FEW_TOPICS ? shard -> true : WatchScope.withoutBlocking(image, visible);
             topics = request.known().size();
             waitingTopics.addAndGet(topics);
             parked = Optional.of(ctx);
@@ -212,9 +212,7 @@ public final class WatchHandler implements ApiHandler {
     private void reply(RequestContext ctx) {
         MetadataWatchRequest request = request(ctx);
         Runnable task = ctx.confined(() -> ctx.reply(response(Caller.of(ctx), request)));
-        boolean listsChanges = request.prefix().isPresent()
-                && request.afterVersion() < metadata.image().version();
-        if (!listsChanges && request.known().size() + request.added().size() <= FEW_TOPICS) {
+        if (suitsEventLoop(request, metadata.image())) {
             task.run();
             return;
         }
@@ -223,6 +221,13 @@ public final class WatchHandler implements ApiHandler {
         } catch (RejectedExecutionException e) {
             ctx.close("too many large requests in flight");
         }
+    }
+
+    private static boolean suitsEventLoop(MetadataWatchRequest request, ClusterImage image) {
+        return (request.prefix().isEmpty() || request.afterVersion() >= image.version())
+                && request.known().size() + request.added().size() <= FEW_TOPICS
+                && request.known().stream().allMatch(image::isTopicInMemory)
+                && request.added().stream().allMatch(image::isTopicInMemory);
     }
 
     private MetadataWatchResponse response(Caller caller, MetadataWatchRequest request) {

@@ -22,13 +22,21 @@ public final class WatchScope {
 
     private WatchScope() {}
 
-    /** Returns a test of {@link #contains} that looks the topics up at its first use. Not thread-safe. */
-    static IntPredicate lazy(ClusterImage image, Iterable<String> topics) {
-        WatchScope[] scope = {null};
+    /**
+     * Returns a test of {@link #contains} that looks the topics up at its first use. It accepts all shards if the lookups
+     * would read files. Not thread-safe.
+     */
+    static IntPredicate lazy(ClusterImage image, List<String> topics) {
+        IntPredicate[] scope = {null};
         return shard -> {
-            scope[0] = scope[0] == null ? of(image, topics) : scope[0];
-            return scope[0].contains(shard);
+            scope[0] = scope[0] == null ? withoutBlocking(image, topics) : scope[0];
+            return scope[0].test(shard);
         };
+    }
+
+    /** Like {@link #lazy}, but looks the topics up now. The result is thread-safe. */
+    static IntPredicate withoutBlocking(ClusterImage image, List<String> topics) {
+        return topics.stream().allMatch(image::isTopicInMemory) ? of(image, topics)::contains : shard -> true;
     }
 
     /** Returns the scope of the topics, ignoring those that do not exist. */
