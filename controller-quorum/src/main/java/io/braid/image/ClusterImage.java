@@ -212,6 +212,11 @@ public final class ClusterImage {
         return topics.read(id) != null;
     }
 
+    /** Looks up a topic without caching it, so that a background scan does not evict the topics in use. */
+    public Optional<TopicImage> peekTopic(Uuid id) {
+        return isTopicInMemory(id) ? topic(id) : Optional.ofNullable(topics.read(id));
+    }
+
     /** Returns whether some topics are in files, so that lookups and listings may wait for the disk. */
     public boolean hasTopicFiles() {
         return topics.files.size > 0;
@@ -515,6 +520,14 @@ public final class ClusterImage {
      */
     public ImageChanges changesSince(ClusterImage before) {
         return ImageChanges.between(before, this);
+    }
+
+    /** Like {@link #changesSince}, but returns empty if the result requires reading all topic files. */
+    public Optional<ImageChanges> recentChangesSince(ClusterImage before) {
+        boolean onHeap = !hasTopicFiles() && !before.hasTopicFiles();
+        return onHeap || topics.journal.stepsSince(before.topics.journal).isPresent()
+                ? Optional.of(changesSince(before))
+                : Optional.empty();
     }
 
     /** Compares all contents, including the version, which requires a full traversal. */

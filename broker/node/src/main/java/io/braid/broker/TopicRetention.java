@@ -58,8 +58,8 @@ final class TopicRetention implements RetentionPolicy {
         if (later.version() == image.version()) {
             return this;
         }
-        ImageChanges changed = later.changesSince(image);
-        if (changed.configsChanged() || changed.mirrorStatesChanged()) {
+        ImageChanges changed = later.recentChangesSince(image).orElse(null);
+        if (changed == null || changed.configsChanged() || changed.mirrorStatesChanged()) {
             return new TopicRetention(
                     runtime, later, settings); // rules, broker defaults and promotions apply to any topic
         }
@@ -80,12 +80,12 @@ final class TopicRetention implements RetentionPolicy {
 
     @Override
     public Retention of(Uuid topic) {
-        return image.topic(topic).map(this::of).orElse(Retention.UNKNOWN);
+        return image.peekTopic(topic).map(this::of).orElse(Retention.UNKNOWN);
     }
 
     @Override
     public Optional<LocalRetention> local(Uuid id) {
-        return image.topic(id).map(topic -> {
+        return image.peekTopic(id).map(topic -> {
             TopicSettings found =
                     settings.of(image, topic); // A coordinator must be able to load its state while the store is down.
             return topic.internal()

@@ -70,8 +70,8 @@ public final class CompactedTopics implements CompactionPolicy {
     }
 
     private CompactedTopics next(ClusterImage now) {
-        ImageChanges changes = now.changesSince(image);
-        if (changes.configsChanged() || !now.prefixRules().equals(image.prefixRules())) {
+        ImageChanges changes = now.recentChangesSince(image).orElse(null);
+        if (changes == null || changes.configsChanged() || !now.prefixRules().equals(image.prefixRules())) {
             return compactsAny ? new CompactedTopics(now, settings, now.version(), true) : ofAll(now, settings);
         }
         boolean changed = Stream.concat(changes.topicsCreated().stream(), changes.topicsChanged().stream())
@@ -85,7 +85,7 @@ public final class CompactedTopics implements CompactionPolicy {
 
     @Override
     public Optional<TopicCompaction> of(Uuid topic) {
-        return image.topic(topic)
+        return image.peekTopic(topic)
                 .filter(found -> !found.internal() && !isBeingCopied(found) && !RetentionPause.covers(image, found))
                 .map(found -> settings.of(image, found))
                 .filter(TopicSettings::compact)

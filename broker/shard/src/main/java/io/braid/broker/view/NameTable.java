@@ -127,6 +127,10 @@ final class NameTable {
         return bytes[entry + LENGTH] & 0xff;
     }
 
+    int size() {
+        return entries;
+    }
+
     boolean isMostlyDeleted() {
         return 2 * deleted > entries;
     }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
  * metadata image takes seven cache misses, which is more than all other work for a small record. The names of one shard
  * fit in the CPU caches. Topics with moved partitions are not cached, because readers also need their relocations.
  *
- * <p>The cache uses up to a sixteenth of the heap, and is released when it has been idle for a long time or memory is
+ * <p>The cache stops growing at a sixteenth of the heap, and is released when it has been idle for a long time or memory is
  * low. Thread-safe; must not be used on event loops.
  */
 public final class TopicNames {
@@ -63,7 +63,11 @@ public final class TopicNames {
                 return;
             }
             image = newer;
-            ImageChanges changes = newer.changesSince(before);
+            newer.recentChangesSince(before)
+                    .ifPresentOrElse(this::apply, () -> shards.values().forEach(OfShard::clear));
+        }
+
+        private void apply(ImageChanges changes) {
             for (TopicImage topic : changes.topicsChanged()) {
                 if (!topic.relocations().isEmpty()) {
                     shards.values().forEach(shard -> shard.exclude(topic));
@@ -80,7 +84,11 @@ public final class TopicNames {
         }
 
         OfShard of(int shardId) {
-            return shards.computeIfAbsent(shardId, id -> new OfShard(this));
+            if (!shards.containsKey(shardId)) {
+                shards.put(shardId, new OfShard(this));
+                shards.values().forEach(OfShard::fitShare);
+            }
+            return shards.get(shardId);
         }
 
         long shareBytes() {
@@ -90,8 +98,12 @@ public final class TopicNames {
 
     /** The names of one shard. Thread-safe. */
     static final class OfShard {
+        /** A full table starts over after this many misses per name, so that it follows the topics in use. */
+        private static final int MISSES_PER_NAME = 8;
+
         private final Known all;
         private NameTable table = new NameTable();
+        private long missesWhileFull;
 
         // Scratch space for the batches whose topics are not in the table.
         private final int[] missing = new int[ExpectedBatches.CAPACITY];
@@ -104,6 +116,9 @@ public final class TopicNames {
 
         /** Looks up the topic names of the batches. */
         synchronized void find(ExpectedBatches batches, FoundNames found) {
+            if (table.size() > 0 && missesWhileFull > (long) MISSES_PER_NAME * table.size()) {
+                clear();
+            }
             table.prefetch(batches);
             int count = 0;
             for (int i = 0; i < batches.count(); i++) {
@@ -123,6 +138,7 @@ public final class TopicNames {
         private void learn(int count, FoundNames found) {
             all.image.topics(ids, count, topics);
             boolean hasRoom = table.heapBytes() < all.shareBytes();
+            missesWhileFull += hasRoom ? 0 : count;
             for (int i = 0; i < count; i++) {
                 TopicImage topic = topics[i];
                 if (topic == null || !hasRoom || !topic.relocations().isEmpty()) {
@@ -146,8 +162,20 @@ public final class TopicNames {
         private synchronized void delete(TopicImage topic) {
             table.delete(topic.idMsb(), topic.idLsb());
             if (table.isMostlyDeleted()) {
-                table = new NameTable();
+                clear();
             }
+        }
+
+        /** Discards a table that grew while fewer shards shared the limit. Its last growth may have doubled it. */
+        private synchronized void fitShare() {
+            if (table.size() > 0 && table.heapBytes() > 2 * all.shareBytes()) {
+                clear();
+            }
+        }
+
+        private synchronized void clear() {
+            table = new NameTable();
+            missesWhileFull = 0;
         }
 
         /** Returns the heap size of the table. */

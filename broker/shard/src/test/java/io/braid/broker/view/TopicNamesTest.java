@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,5 +110,42 @@ class TopicNamesTest {
         }
 
         assertThat(names.of(0, image).heapBytes()).isEqualTo(empty);
+    }
+
+    @Test
+    void shardsThatFillOneAfterAnotherShareTheLimit() {
+        TopicNames names = new TopicNames(40_000);
+        List<Uuid> ids = createMany();
+
+        for (int shard = 0; shard < 32; shard++) {
+            for (Uuid id : ids.subList(0, ids.size() / (shard + 1))) {
+                find(names.of(shard, image), List.of(id));
+            }
+        }
+
+        assertThat(IntStream.range(0, 32)
+                        .mapToLong(shard -> names.of(shard, image).heapBytes())
+                        .sum())
+                .isLessThan(80_000);
+    }
+
+    @Test
+    void fullTableIsReplacedByTheTopicsInUse() {
+        TopicNames names = new TopicNames(20_000);
+        List<Uuid> ids = createMany();
+        ids.forEach(id -> find(names.of(0, image), List.of(id)));
+        assertThat(names.of(0, image).heapBytes()).isGreaterThan(20_000);
+
+        for (int i = 0; i < 5_000; i++) {
+            assertThat(find(names.of(0, image), List.of(ids.get(1_999)))).containsExactly("orders.1999");
+        }
+
+        assertThat(names.of(0, image).heapBytes()).isLessThan(1_000);
+    }
+
+    private List<Uuid> createMany() {
+        List<Uuid> ids = IntStream.range(0, 2_000).mapToObj(i -> new Uuid(1, i)).toList();
+        ids.forEach(id -> create(id, "orders." + id.getLeastSignificantBits()));
+        return ids;
     }
 }
