@@ -31,6 +31,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final JvmGcMetrics gc = new JvmGcMetrics();
     private final RequestMetrics requests;
     private final LogMetrics log;
+    private final TopicFileMetrics topicFiles;
     private final NodeGauges gauges;
     private final BalancerMetrics balancer;
     private final CommandMetrics commands;
@@ -51,6 +52,7 @@ public final class NodeMetrics implements AutoCloseable {
         this.queues = new QueueMetrics(runtime, meters, registry);
         requests = new RequestMetrics(meters);
         log = new LogMetrics(meters);
+        topicFiles = new TopicFileMetrics(meters);
         gauges = new NodeGauges(meters);
         commands = new CommandMetrics(meters);
         balancer = new BalancerMetrics(meters);
@@ -103,7 +105,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public TopicFileMetrics topicFiles() {
-        return new TopicFileMetrics(meters);
+        return topicFiles;
     }
 
     public CleanerMetrics cleaner() {
