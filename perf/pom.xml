@@ -28,6 +28,19 @@
 
   <build>
     <plugins>
+      <!-- Also checks the format of the peers' drivers, which only peers/run.sh compiles. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+              <include>peers/*.java</include>
+            </includes>
+          </java>
+        </configuration>
+      </plugin>
       <!-- Copies the jar and its libraries into the distribution of the checkout, where bin/braid runs them. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -59,6 +59,14 @@ public final class ProcessStats {
         return figures;
     }
 
+    /** Returns the resident bytes excluding mapped files. Counts ZGC's heap once, although it is mapped three times. */
+    public static long memoryWithoutFiles(long pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "smaps_rollup")).stream()
+                .filter(line -> line.startsWith("Pss_Anon:") || line.startsWith("Pss_Shmem:"))
+                .mapToLong(line -> number(line) * 1024)
+                .sum();
+    }
+
     /** Returns the CPU seconds of the live JIT compiler threads of the JVMs. */
     public static double jitCpuSeconds(List<Long> pids) throws IOException {
         return threadCpuSeconds(pids, " CompilerThre");

@@ -42,6 +42,12 @@ public class LocalCluster implements NodeCluster {
         this(same.directory, same.ports, same.stopTimeout, same.nodes);
     }
 
+    /** Creates a stopped node of another system, which is ready once it has printed {@code readyText}. */
+    public static LocalCluster ofCommand(Path directory, Ports ports, List<String> command, String readyText) {
+        NodeProcess node = new NodeProcess(command, Map.of(), log(directory, 1), readyText);
+        return new LocalCluster(directory, ports, START, Map.of(1, node));
+    }
+
     /** Returns the data directory of a node under a cluster directory. */
     public static Path data(Path directory, int node) {
         return directory.resolve("node-" + node);

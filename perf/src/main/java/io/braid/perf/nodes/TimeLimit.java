@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 /** Runs a step on a separate thread and interrupts it on timeout. Owned by one thread. */
 public final class TimeLimit implements AutoCloseable {
     private static final long POLL_MS = 500;
+    private static final String TIMED_OUT = "timed out after ";
 
     private final ExecutorService thread = Executors.newCachedThreadPool(runnable -> {
         Thread created = new Thread(runnable, "step");
@@ -50,6 +51,10 @@ public final class TimeLimit implements AutoCloseable {
         public String step() {
             return step;
         }
+
+        public boolean timedOut() {
+            return getMessage().startsWith(TIMED_OUT);
+        }
     }
 
     /**
@@ -73,7 +78,7 @@ public final class TimeLimit implements AutoCloseable {
                     boolean died = nodesDied.getAsBoolean();
                     if (died || System.nanoTime() - deadlineNs >= 0) {
                         running.cancel(true);
-                        String limit = "timed out after " + seconds + " s (--limit)";
+                        String limit = TIMED_OUT + seconds + " s (--limit)";
                         throw new StepFailed(step, died ? "a node exited unexpectedly" : limit, e);
                     }
                 }

@@ -11,6 +11,7 @@ import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -54,6 +55,14 @@ public final class PartitionsCommand extends PerfCommand {
 
     @Option(names = "--no-restarts", description = "Skip the restarts.")
     private boolean noRestarts;
+
+    @Option(
+            names = "--peers",
+            paramLabel = "DIR,...",
+            split = ",",
+            description = "Compare Braid with the systems whose drivers are in these directories. perf/peers/run.sh"
+                    + " sets this option for NATS JetStream and Pulsar.")
+    private List<Path> peers = new ArrayList<>();
 
     @Option(names = "--nodes", description = "1, or 3 to measure failover with three replicas.")
     private int nodes = 1;
@@ -107,7 +116,9 @@ public final class PartitionsCommand extends PerfCommand {
         require(client.equals("kafka") || client.equals("braid"), "--client must be kafka or braid");
         Path directory = directory();
         try {
-            if (nodes == 1) {
+            if (!peers.isEmpty()) {
+                return compareWithPeers(directory) ? 0 : 1;
+            } else if (nodes == 1) {
                 series(directory);
             } else {
                 failovers(directory);
@@ -120,13 +131,30 @@ public final class PartitionsCommand extends PerfCommand {
         return 0;
     }
 
-    private void series(Path directory) throws IOException, InterruptedException {
-        SeriesPlan plan;
+    private SeriesPlan plan() {
         try {
-            plan = new SeriesPlan(counts, perTopic, recordBytes, limitSeconds, !noRestarts);
+            return new SeriesPlan(counts, perTopic, recordBytes, limitSeconds, !noRestarts);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    private boolean compareWithPeers(Path directory) throws IOException, InterruptedException {
+        require(
+                nodes == 1 && perTopic == 1 && nodeOptions.broker().equals("braid"),
+                "--peers requires --broker braid, --nodes 1 and --per-topic 1");
+        List<PeerDriver> drivers = new ArrayList<>();
+        drivers.add(new PeerDriver("braid", new BraidPeer(nodeOptions), directory));
+        for (Path peer : peers) {
+            Optional<PeerDriver> driver = PeerDriver.load(peer);
+            require(driver.isPresent(), peer + " contains no driver; use perf/peers/run.sh");
+            drivers.add(driver.orElseThrow());
+        }
+        return new PeerSeries(drivers, plan(), nodeOptions.settings(), out(), err()).run(directory);
+    }
+
+    private void series(Path directory) throws IOException, InterruptedException {
+        SeriesPlan plan = plan();
         try (LocalCluster node = nodeOptions.cluster(directory, 1).killOnExit()) {
             node.start();
             new PartitionSeries(node, plan, this::logForBroker)
