@@ -124,4 +124,15 @@ class TopicPrefetchTest {
         // The first looks topics up in the background, and the second names only the metadata log.
         assertThat(withoutRow).containsExactly(ApiKeys.DESCRIBE_LOG_DIRS, ApiKeys.DESCRIBE_QUORUM);
     }
+
+    @Test
+    void backgroundReadersNeitherCacheNorCompareAllTopics() {
+        Uuid id = new Uuid(1, 7);
+        assertThat(image.peekTopic(id).map(TopicImage::name)).contains("t7");
+        assertThat(image.isTopicInMemory(id)).isFalse();
+
+        ClusterImage next = image.apply(2, List.of(new MetadataRecord.TopicDeleted(id)));
+        assertThat(next.recentChangesSince(image).orElseThrow().topicsDeleted()).hasSize(1);
+        assertThat(image.recentChangesSince(next)).isEmpty();
+    }
 }
