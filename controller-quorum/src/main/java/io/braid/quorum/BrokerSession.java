@@ -380,15 +380,28 @@ public final class BrokerSession implements AutoCloseable {
             LOG.warn("controllers no longer know this broker, registering again id={}", brokerId);
             register();
         }
-        if (from != polled
-                && !isLoadingSnapshot()
-                && staleFeed.isStale(response.version(), images.image().version(), runtime.nowNs())) {
+        if (response.error() == Errors.NONE) { leaveSilentControllers(from, response); }
+if (from != polled && !isLoadingSnapshot() && staleFeed.isStale(response.version(), images.image().version(), runtime.nowNs())) {
             LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }
     }
 
-    /** The image does not advance during a transfer, and a switch of controllers would restart it. */
+    /** Moves requests to a controller that has just responded, instead of waiting for their timeouts. */
+private void leaveSilentControllers(ControllerChannel responsive, BrokerHeartbeatResponse response) {
+if (responsive != polled && heartbeats.isSilent(polled) && !isLoadingSnapshot() && response.version() >= images.image().version()) {
+LOG.info("controller is silent, switching controller from={}", polled.target());
+pollFrom(responsive);
+}
+if (controllers.isNamedBy(response.leader(), responsive)) {
+for (ControllerChannel other : controllers.all()) {
+if (other != responsive && heartbeats.isSilent(other)) {
+controllers.leaderLost(other, response.leader());
+thread.abandon(other);
+}}}
+}
+
+/** The image does not advance during a transfer, and a switch of controllers would restart it. */
     private boolean isLoadingSnapshot() {
         return metadata.isInSnapshot() || peers.isDownloading();
     }

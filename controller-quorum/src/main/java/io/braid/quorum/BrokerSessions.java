@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,8 @@ final class BrokerSessions {
     private final LeaderHints hints;
     private final Executor thread;
     private final Liveness liveness;
+private final SilentBrokers silence;
+private final long raftSilenceMs;
     private final Set<Long> watchedConnections = new HashSet<>();
     private final Set<Integer> fencing = new HashSet<>();
     private final Map<Integer, LastHeartbeat> contacted = new TreeMap<>();
@@ -55,7 +58,9 @@ final class BrokerSessions {
         this.hints = hints;
         this.thread = thread;
         this.liveness = new Liveness(config, runtime.nowNs());
-    }
+this.silence = new SilentBrokers(config, TimeUnit.MILLISECONDS.toNanos(ControllerService.TICK_MS), runtime.nowNs());
+this.raftSilenceMs = node.electionTimeout().toMillis() * 2 / 3;
+}
 
     /**
      * Registers a broker.
@@ -142,7 +147,10 @@ final class BrokerSessions {
         long now = runtime.nowNs();
         watch(request.brokerId(), connection);
         contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
-        if (request.desiredState() == DesiredState.LEAVE) {
+        if (request.desiredState() == DesiredState.SERVE) {
+silence.onHeartbeat(request.brokerId(), request.brokerEpoch(), now);
+} else { silence.ignore(request.brokerId()); }
+if (request.desiredState() == DesiredState.LEAVE) {
             liveness.forget(request.brokerId(), request.brokerEpoch());
         } else {
             liveness.onHeartbeat(request.brokerId(), request.brokerEpoch(), connection.id(), now);
@@ -175,6 +183,7 @@ final class BrokerSessions {
             }
         }
         liveness.startLeading(live, nowNs);
+silence.retain(live.keySet());
     }
 
     void stopLeading() {
@@ -186,14 +195,26 @@ final class BrokerSessions {
         liveness.extendAll(byNs);
     }
 
-    /** Returns whether this controller is active and any broker session has expired. */
-    boolean anyExpired(long nowNs) {
-        return leading && !liveness.expired(nowNs).isEmpty();
-    }
+    /** Checks the sessions. Called on every tick of the controller, active or not. */
+void tick(long nowNs) {
+silence.tick(nowNs);
+// Queue the expiry, so that heartbeats that have already arrived are processed first.
+if (leading && !failed(nowNs).isEmpty()) { thread.execute(() -> expire(nowNs)); }
+}
+
+private List<Liveness.Expired> failed(long nowNs) {
+List<Liveness.Expired> failed = new ArrayList<>(liveness.expired(nowNs));
+silence.silent().stream().filter(broker -> !respondsAsVoter(broker.brokerId())).forEach(failed::add);
+return failed;
+}
+
+/** Raft has its own threads and connections, so a response there shows that the machine is running. */
+private boolean respondsAsVoter(int nodeId) {
+return node.info().voters().stream().anyMatch(voter -> voter.nodeId() == nodeId && voter.silentMs() < raftSilenceMs);
+}
 
     /** Fences the brokers whose sessions have expired, with one command each. */
-    void expire() {
-        for (Liveness.Expired removed : liveness.expired(runtime.nowNs())) {
+    private void expire(long nowNs) { for (Liveness.Expired removed : failed(nowNs)) {
             ClusterImage image = node.image();
             Optional<BrokerImage> broker = image.broker(removed.brokerId());
             boolean serves = broker.isPresent()
@@ -201,6 +222,7 @@ final class BrokerSessions {
                     && Fencing.changes(image, removed.brokerId());
             if (!serves || !leading) {
                 liveness.forget(removed.brokerId(), removed.brokerEpoch());
+silence.ignore(removed.brokerId());
             } else if (fencing.add(removed.brokerId())) {
                 LOG.info("broker session expired, fencing id={} epoch={}", removed.brokerId(), removed.brokerEpoch());
                 node.submit(new Command.FenceBroker(removed.brokerId(), removed.brokerEpoch()))

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // each chain completes a separate future or needs no result
 public final class ControllerService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerService.class);
-    private static final long TICK_MS = 50;
+    static final long TICK_MS = 50;
     /** A tick that is this late indicates that the controller itself stalled. */
     private static final long STALL_NS = 500_000_000L;
 
@@ -211,10 +211,7 @@ public final class ControllerService implements AutoCloseable {
                 brokers.extendAll(late);
             }
             polls.tick(now);
-            // Queue the expiry, so that heartbeats that have already arrived are processed first.
-            if (brokers.anyExpired(now)) {
-                thread.execute(brokers::expire);
-            }
+            brokers.tick(now);
             if (leading) {
                 duties.tick(now);
             }

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class HeartbeatLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
 
-    /** Receives responses on any thread. Must not block. */
+    /** Slightly less than two default intervals, so that the second next round of heartbeats detects the silence. */
+private static final long SILENCE_NS = 900_000_000;
+
+/** Receives responses on any thread. Must not block. */
     interface Listener {
         void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
@@ -37,7 +40,8 @@ final class HeartbeatLoop implements AutoCloseable {
     private final Listener listener;
     private final ScheduledThreadPoolExecutor thread;
     private final Map<ControllerChannel, Long> lastResponseNs = new ConcurrentHashMap<>();
-    private volatile long brokerEpoch = -1;
+    private final Map<ControllerChannel, Long> awaitedSinceNs = new ConcurrentHashMap<>();
+private volatile long brokerEpoch = -1;
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
 
     HeartbeatLoop(
@@ -79,7 +83,13 @@ final class HeartbeatLoop implements AutoCloseable {
         return 2 * heard > all.size();
     }
 
-    private void sendNow() {
+    /** Returns whether a controller in another process has left a heartbeat without a response for too long. */
+boolean isSilent(ControllerChannel controller) {
+Long sinceNs = awaitedSinceNs.get(controller);
+return sinceNs != null && runtime.nowNs() - sinceNs >= SILENCE_NS && !(controller instanceof LocalControllerChannel);
+}
+
+private void sendNow() {
         try {
             thread.execute(this::sendAll);
         } catch (RejectedExecutionException e) {
@@ -94,9 +104,13 @@ final class HeartbeatLoop implements AutoCloseable {
         try {
             BrokerHeartbeatRequest heartbeat =
                     new BrokerHeartbeatRequest(brokerId, brokerEpoch, imageVersion.getAsLong(), desiredState);
-            for (ControllerChannel controller : controllers.get()) {
+            List<ControllerChannel> all = controllers.get();
+awaitedSinceNs.keySet().retainAll(all);
+for (ControllerChannel controller : all) {
+awaitedSinceNs.putIfAbsent(controller, runtime.nowNs());
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
-                    if (response instanceof BrokerHeartbeatResponse reply) {
+                    awaitedSinceNs.remove(controller);
+if (response instanceof BrokerHeartbeatResponse reply) {
                         // A controller that is still starting does not count toward the majority.
                         if (reply.error() != Errors.NOT_CONTROLLER) {
                             lastResponseNs.put(controller, runtime.nowNs());

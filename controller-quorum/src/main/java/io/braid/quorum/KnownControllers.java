@@ -55,7 +55,11 @@ final class KnownControllers implements AutoCloseable {
         }
     }
 
-    /** Connects to the controllers that the metadata added, and closes the channels to those that it removed. */
+    boolean isNamedBy(Leader hint, ControllerChannel one) {
+return find(hint.nodeId(), hint.host(), hint.port()).equals(Optional.of(one));
+}
+
+/** Connects to the controllers that the metadata added, and closes the channels to those that it removed. */
     void onControllersChanged(List<ControllerImage> now) {
         if (now.isEmpty() || now.equals(named) || connector.isEmpty()) {
             return;

@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -79,7 +80,13 @@ final class MemberWatch implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::check, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void check() {
+    /** Also replaces a silent leader. */
+void watchLeader(Duration electionTimeout) {
+SilentLeader leader = new SilentLeader(server, electionTimeout);
+var unused = thread.scheduleWithFixedDelay(leader, leader.intervalMs(), leader.intervalMs(), TimeUnit.MILLISECONDS);
+}
+
+private void check() {
         try {
             if (server.getLifeCycleState().isClosingOrClosed()) {
                 onClosed.run();

@@ -39,8 +39,7 @@ final class PromptCandidate implements RaftInterceptor {
             @Override
             public void onMessage(Q message) {
                 super.onMessage(message); // respond to the candidate first
-                if (message instanceof RequestVoteRequestProto request) {
-                    onVoteRequest(request);
+                if (message instanceof RequestVoteRequestProto request && !Succession.QUERY.equals(TermIndex.valueOf(request.getCandidateLastEntry()))) { onVoteRequest(request);
                 }
             }
         };

@@ -60,7 +60,15 @@ public final class RepeatingGrpc implements RpcType {
             return super.shouldSendAppendEntries();
         }
 
-        private void repeat(long nowNs) {
+        /** Doubles Ratis's heartbeat rate, so that a leader survives a pause of three quarters of the election timeout. */
+@Override
+public long getHeartbeatWaitTimeMs() {
+long intervalMs = getServer().properties().minRpcTimeoutMs() / 4;
+long quietMs = Math.min(getFollower().getLastRpcResponseTime().elapsedTimeMs(), getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
+return Math.min(super.getHeartbeatWaitTimeMs(), intervalMs - quietMs);
+}
+
+private void repeat(long nowNs) {
             FollowerInfo follower = getFollower();
             long matched = follower.getMatchIndex();
             long last = follower.getNextIndex() - 1;

@@ -1,7 +1,10 @@
 package io.braid.quorum;
 
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.message.FetchMetadataRequest;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -18,7 +21,11 @@ final class SessionThread {
 
     private final SessionConfig config;
     private final ScheduledThreadPoolExecutor executor;
-    private volatile boolean closed;
+    
+/** The requests in flight, except for polls, in the order of sending. Owned by the session thread. */
+private final Map<CompletableFuture<ApiMessage>, ControllerChannel> inFlight = new LinkedHashMap<>();
+
+private volatile boolean closed;
 
     SessionThread(NodeRuntime runtime, SessionConfig config) {
         this.config = config;
@@ -59,9 +66,10 @@ final class SessionThread {
     /** Sends a request, and passes the response or failure to the callback on the session thread. */
     <T extends ApiMessage> void request(
             ControllerChannel controller, ApiMessage request, Class<T> reply, BiConsumer<T, Throwable> then) {
-        controller
-                .send(request, config.requestTimeout())
-                .whenComplete((response, failure) -> execute(() -> {
+        CompletableFuture<ApiMessage> sent = controller.send(request, config.requestTimeout());
+if (!(request instanceof FetchMetadataRequest)) { inFlight.put(sent, controller); }
+sent.whenComplete((response, failure) -> execute(() -> {
+inFlight.remove(sent);
                     if (failure == null && reply.isInstance(response)) {
                         then.accept(reply.cast(response), null);
                     } else {
@@ -70,7 +78,12 @@ final class SessionThread {
                 }));
     }
 
-    private void guarded(Runnable task) {
+    /** Fails the requests to a former active controller, so that their senders retry. Call it on the session thread. */
+void abandon(ControllerChannel controller) {
+inFlight.forEach((sent, to) -> { if (to == controller) { sent.completeExceptionally(new IOException("the controller is silent")); } });
+}
+
+private void guarded(Runnable task) {
         try {
             if (!closed) {
                 task.run();

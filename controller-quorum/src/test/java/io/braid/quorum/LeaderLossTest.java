@@ -40,12 +40,12 @@ class LeaderLossTest {
         "5, a:5:10 b:5:12 c:5:11, b"
     })
     void theLongestLogOfAMajorityBecomesTheCandidate(int voters, String termsAndIndexes, String expected) {
-        List<LeaderLoss.Survivor> survivors = Arrays.stream(termsAndIndexes.split(" ", -1))
+        List<Succession.Survivor> survivors = Arrays.stream(termsAndIndexes.split(" ", -1))
                 .map(one -> one.split(":", -1))
-                .map(one -> new LeaderLoss.Survivor(
+                .map(one -> new Succession.Survivor(
                         one[0], Long.parseLong(one[1]), TermIndex.valueOf(5, Long.parseLong(one[2]))))
                 .toList();
-        assertThat(LeaderLoss.successor(survivors, voters, 5)).isEqualTo(Optional.ofNullable(expected));
+        assertThat(Succession.successor(survivors, voters, 5)).isEqualTo(Optional.ofNullable(expected));
     }
 
     @Test

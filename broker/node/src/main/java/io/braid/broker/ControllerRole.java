@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.config.BalancerKeys;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.QuorumKeys;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.tls.ClusterTls;
@@ -153,13 +154,9 @@ final class ControllerRole implements AutoCloseable {
 
     private static ControllerConfig service(NodeRuntime runtime, NodeConfig config, HeapShares heap) {
         NodeConfig.Quorum quorum = config.quorum();
-        LivenessConfig defaults = LivenessConfig.DEFAULT;
+        
         return new ControllerConfig(
-                new LivenessConfig(
-                        Duration.ofMillis(quorum.sessionTimeoutMs()),
-                        defaults.closedConnectionGrace(),
-                        defaults.newLeaderGrace(),
-                        defaults.startGrace()),
+                liveness(config),
                 Duration.ofMillis(quorum.balanceIntervalMs()),
                 quorum.discovery()
                         ? List.of()
@@ -170,7 +167,13 @@ final class ControllerRole implements AutoCloseable {
                 image -> BalancerKeys.settings(config.values(), image));
     }
 
-    private static NewTopicDefaults newTopics(NodeConfig config) {
+    static LivenessConfig liveness(NodeConfig config) {
+LivenessConfig defaults = LivenessConfig.DEFAULT;
+LivenessConfig fixed = new LivenessConfig( Duration.ofMillis(config.quorum().sessionTimeoutMs()), defaults.closedConnectionGrace(), defaults.newLeaderGrace(), defaults.startGrace());
+return config.values().isSet(QuorumKeys.BROKER_SESSION_TIMEOUT_MS.name()) ? fixed : fixed.withEarlyFencing(Duration.ofMillis(config.quorum().heartbeatIntervalMs()));
+}
+
+private static NewTopicDefaults newTopics(NodeConfig config) {
         return new NewTopicDefaults(
                 config.values().isSet(TopicDefaultKeys.NUM_PARTITIONS.name())
                         ? config.topics().numPartitions()
