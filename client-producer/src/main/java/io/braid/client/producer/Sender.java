@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -52,6 +53,7 @@ final class Sender implements ClusterClient.Listener {
     private final ProducerMetrics metrics;
     private final Alarm alarm;
     private final TopicRoutes routes;
+    private final StalledRequests stalls;
     private final Backoff identityBackoff;
     private final Map<Lane, ArrayDeque<PendingCompression>> packing = new HashMap<>();
     private boolean producerIdRequested;
@@ -87,6 +89,7 @@ final class Sender implements ClusterClient.Listener {
         this.metrics = metrics;
         this.identityBackoff = identityBackoff;
         this.alarm = new Alarm(eventLoop, this::poll);
+        this.stalls = new StalledRequests(cluster);
         this.routes = new TopicRoutes(cluster, shared, alarm::now);
     }
 
@@ -215,8 +218,10 @@ final class Sender implements ClusterClient.Listener {
                                 config.client().requestTimeout())
                         .whenComplete((nothing, failure) -> written(lane, call, failure));
             } else {
-                to.send(ApiKeys.PRODUCE.id, version, request, config.client().requestTimeout())
-                        .whenComplete((response, failure) -> onResponse(lane, to, call, response, failure, sentNs));
+                CompletableFuture<ApiMessage> sent = to.send(
+                        ApiKeys.PRODUCE.id, version, request, config.client().requestTimeout());
+                stalls.onSent(lane.broker, sentNs);
+                sent.whenComplete((response, failure) -> onResponse(lane, to, call, response, failure, sentNs));
             }
         } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
             failUnsendable(lane, call, e);
@@ -225,11 +230,12 @@ final class Sender implements ClusterClient.Listener {
 
     private void onResponse(
             Lane lane, BrokerLink from, ProduceCall call, ApiMessage message, Throwable thrown, long sentNs) {
+        long nowNs = System.nanoTime();
+        stalls.onCompleted(lane.broker, nowNs);
         if (thrown != null) {
             onRequestFailed(lane, call, Failures.cause(thrown));
             return;
         }
-        long nowNs = System.nanoTime();
         metrics.onResponse(nowNs - sentNs);
         ProduceResponseData response = (ProduceResponseData) message;
         List<ProduceCall.BatchResponse> responses = call.matchResponses(response);
@@ -442,6 +448,7 @@ final class Sender implements ClusterClient.Listener {
     void close() {
         closed = true;
         alarm.cancel();
+        stalls.close();
         change(accumulator -> {
             accumulator.abandonAll(Outcomes.closed(), System.nanoTime());
             accumulator.close();
