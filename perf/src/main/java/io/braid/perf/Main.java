@@ -33,6 +33,7 @@ import io.braid.perf.report.ReportCommand;
 import io.braid.perf.routing.RoutingCommand;
 import io.braid.perf.scaling.FillCommand;
 import io.braid.perf.scaling.PartitionsCommand;
+import io.braid.perf.scaling.StabilityCommand;
 import io.braid.perf.transactions.TransactionLoadCommand;
 import io.braid.perf.view.ViewsCommand;
 import io.braid.protocol.text.ControlCharacters;
@@ -73,6 +74,7 @@ import picocli.CommandLine.Command;
             RegressionCommand.class,
             MirrorCommand.class,
             PartitionsCommand.class,
+            StabilityCommand.class,
             ReportCommand.class,
             ProfileCommand.class,
             AccountCommand.class,

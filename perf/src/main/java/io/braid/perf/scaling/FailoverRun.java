@@ -33,6 +33,10 @@ final class FailoverRun {
     private static final int BATCH_BYTES = 4096;
     private static final long BUFFER_BYTES = 256L << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** Kafka's producer leaves a silent broker only when a request times out, by default after 30 s. */
+    private static final Map<String, String> SHORT_TIMEOUT = Map.of("request.timeout.ms", "1000");
+
     private static final int VALUE_BYTES = 100;
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,6 +49,7 @@ final class FailoverRun {
      * @param afterSeconds the load duration after the kill
      * @param kills the number of nodes killed together
      * @param downSeconds the delay before the restart, or 0 for no restart
+     * @param silent whether to suspend the nodes instead of killing them
      */
     record Plan(
             int loaded,
@@ -54,7 +59,8 @@ final class FailoverRun {
             int perTopic,
             int kills,
             boolean killsController,
-            int downSeconds) {}
+            int downSeconds,
+            boolean silent) {}
 
     private final LocalCluster nodes;
     private final ClientKind client;
@@ -94,6 +100,7 @@ final class FailoverRun {
                     .put(
                             "victimLed",
                             leaders.values().stream().filter(id -> id == victim).count())
+                    .put("silent", plan.silent())
                     .put("victimIsController", victim == controller);
             long records = MetadataProbe.logEnd(admin);
             load(topic, leaders, victims(victim, nodes.size(), plan.kills()), line);
@@ -147,9 +154,9 @@ final class FailoverRun {
             for (long dueNs = schedule.await(0); dueNs - endNs < 0; dueNs = schedule.await(++sent)) {
                 if (!killed && dueNs - killNs >= 0) {
                     gaps.countFrom(System.nanoTime());
-                    outage.begin();
+                    outage.begin(plan.silent());
                     killed = true;
-                    progress.accept("killed nodes " + victims);
+                    progress.accept((plan.silent() ? "suspended nodes " : "killed nodes ") + victims);
                 }
                 if (!back && backNs != Long.MAX_VALUE && dueNs - backNs >= 0) {
                     outage.end(TIMEOUT);
@@ -195,7 +202,7 @@ final class FailoverRun {
                 "all",
                 TIMEOUT,
                 TIMEOUT,
-                Map.of());
+                plan.silent() && client == ClientKind.KAFKA ? SHORT_TIMEOUT : Map.of());
     }
 
     private static void report(double[] gapMs, Map<Integer, Integer> leaders, List<Integer> victims, ResultLine line) {

@@ -29,9 +29,14 @@ final class Outage implements AutoCloseable {
         this.victims = List.copyOf(victims);
     }
 
-    void begin() throws InterruptedException {
+    /** Kills the nodes or, if {@code silent}, suspends them with their connections open. */
+    void begin(boolean silent) throws IOException, InterruptedException {
         for (int node : victims) {
-            nodes.kill(node);
+            if (silent) {
+                nodes.pause(node);
+            } else {
+                nodes.kill(node);
+            }
         }
     }
 

@@ -87,6 +87,9 @@ public final class PartitionsCommand extends PerfCommand {
             description = "Failover: kill the active controller's node instead of another.")
     private boolean killsController;
 
+    @Option(names = "--silent", description = "Failover: suspend the node instead, so that its connections stay open.")
+    private boolean silent;
+
     @Option(
             names = "--down",
             paramLabel = "SECONDS",
@@ -113,6 +116,7 @@ public final class PartitionsCommand extends PerfCommand {
         require(beforeSeconds > 0 && afterSeconds > 0, "--before and --after must be at least 1");
         require(kills == 1 || (kills == 2 && downSeconds > 0), "--kill must be 1, or 2 with --down");
         require(downSeconds >= 0 && downSeconds < afterSeconds, "--down must be at least 0 and less than --after");
+        require(!silent || downSeconds == 0, "--silent cannot be combined with --down");
         require(client.equals("kafka") || client.equals("braid"), "--client must be kafka or braid");
         Path directory = directory();
         try {
@@ -164,7 +168,7 @@ public final class PartitionsCommand extends PerfCommand {
 
     private void failovers(Path directory) throws IOException, InterruptedException {
         FailoverRun.Plan plan = new FailoverRun.Plan(
-                loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, killsController, downSeconds);
+                loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, killsController, downSeconds, silent);
         for (int count : counts) {
             Path own = directory.resolve(Integer.toString(count));
             try (LocalCluster cluster =
