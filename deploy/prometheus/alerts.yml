@@ -186,6 +186,15 @@ groups:
           summary: '{{ $labels.instance }} lost the unsynced tail of a log in a power failure; it restores the tail from the other replicas.'
           runbook: docs/guides/troubleshoot.md#braidunsyncedtaillost
 
+      - alert: BraidDiskSlow
+        expr: braid_log_disk_slow > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} is slow, so healthy nodes take over where they can.'
+          runbook: docs/guides/troubleshoot.md#braiddiskslow
+
       - alert: BraidFsyncSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(braid_log_fsync_seconds_bucket[5m]))) > 1
         for: 10m

@@ -381,6 +381,14 @@ public sealed interface Command {
         }
     }
 
+    /** Demotes a broker with a slow disk and moves its leaderships where possible, or reinstates it. */
+    record DemoteBroker(int brokerId, long brokerEpoch, boolean demoted) implements Command {
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.DEMOTIONS;
+        }
+    }
+
     /** Sets the desired controllers. Rejected with INVALID_UPDATE_VERSION unless {@code before} matches the image. */
     record AlterControllers(List<ControllerImage> before, List<ControllerImage> after) implements Command {
         public AlterControllers {

@@ -169,6 +169,7 @@ public final class CommandCodec {
             .add(26, Command.MovePartitions.class, MoveCodecs.STEP.list(), POLICY)
             .add(27, Command.RemoveShards.class, VARINT.list())
             .add(28, Command.AlterRestore.class, RestoreCodecs.RESTORE, SINT32)
+            .add(30, Command.DemoteBroker.class, VARINT, VARLONG, BOOL)
             .add(
                     CREATE_RESTORED_TOPICS,
                     Command.CreateRestoredTopics.class,

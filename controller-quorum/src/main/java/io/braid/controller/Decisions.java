@@ -92,6 +92,9 @@ final class Decisions {
         if (command instanceof Command.RemoveShards remove) {
             return UnusedShards.remove(remove, image);
         }
+        if (command instanceof Command.DemoteBroker demote) {
+            return Demotion.decide(demote, image);
+        }
         if (command instanceof Command.CordonBroker cordon) {
             return BrokerDecisions.cordon(cordon, image);
         }

@@ -54,6 +54,10 @@ final class Elections {
         return image.broker(brokerId).map(BrokerImage::cordoned).orElse(false);
     }
 
+    private boolean isDemoted(int brokerId) {
+        return image.broker(brokerId).map(BrokerImage::demoted).orElse(false);
+    }
+
     /** A leader and its initial ISR. */
     record Elected(int leader, List<Integer> isr) {
         boolean found() {
@@ -62,7 +66,7 @@ final class Elections {
     }
 
     /**
-     * Elects the first running in-sync replica, preferring one that is neither being removed nor cordoned. Falls back
+     * Elects the first running in-sync replica, preferring one that is not being removed, cordoned or demoted. Falls back
      * to an out-of-sync replica only if the pool allows unclean elections; otherwise the shard has no leader.
      */
     Elected elect(ShardImage shard, List<Integer> isr) {
@@ -77,7 +81,7 @@ final class Elections {
         int lastResort = ShardImage.NO_LEADER;
         for (int replica : shard.replicas()) {
             if (isr.contains(replica) && isRunning(replica)) {
-                if (!shard.removing().contains(replica) && !isCordoned(replica)) {
+                if (!shard.removing().contains(replica) && !isCordoned(replica) && !isDemoted(replica)) {
                     return new Elected(replica, isr);
                 }
                 lastResort = lastResort == ShardImage.NO_LEADER ? replica : lastResort;
@@ -109,7 +113,8 @@ final class Elections {
         return shard.leader() != preferred
                 && shard.isr().contains(preferred)
                 && isRunning(preferred)
-                && !isCordoned(preferred);
+                && !isCordoned(preferred)
+                && !isDemoted(preferred);
     }
 
     static Decision decide(Command.ElectLeaders command, ClusterImage image) {
@@ -164,6 +169,9 @@ final class Elections {
     private String whyNotPreferred(ShardImage shard, int preferred) {
         if (!isRunning(preferred)) {
             return "not running";
+        }
+        if (isDemoted(preferred)) {
+            return "demoted because its disk is slow";
         }
         return shard.isr().contains(preferred) ? "cordoned" : "not in sync";
     }

@@ -112,6 +112,9 @@ public final class MetadataVersion {
     /** From this level on, a metadata watch can request the changed topics with a prefix. */
     public static final short PREFIX_WATCHES = 15;
 
+    /** From this level on, the active controller demotes brokers with slow disks. */
+    public static final short DEMOTIONS = 15;
+
     /** From this level on, brokers claim the object store, so that a copy of the cluster cannot change it. */
     public static final short STORE_CLAIMS = 15;
 

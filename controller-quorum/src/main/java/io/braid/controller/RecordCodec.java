@@ -122,7 +122,8 @@ public final class RecordCodec {
             .add(24, MetadataRecord.RelocationsChanged.class, UUID, MoveCodecs.RELOCATION.list(), VARINT)
             .add(25, MetadataRecord.PoolRemoved.class, VARINT)
             .add(26, MetadataRecord.MirrorStatesChanged.class, UUID, STRING, MirrorCodecs.STATE)
-            .add(27, MetadataRecord.RestoreChanged.class, RestoreCodecs.RESTORE);
+            .add(27, MetadataRecord.RestoreChanged.class, RestoreCodecs.RESTORE)
+            .add(28, MetadataRecord.BrokerDemoted.class, VARINT, BOOL);
 
     private RecordCodec() {}
 

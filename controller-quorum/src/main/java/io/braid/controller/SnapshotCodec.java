@@ -148,6 +148,9 @@ public final class SnapshotCodec {
             image.brokers().stream()
                     .filter(BrokerImage::cordoned)
                     .forEach(broker -> record(new BrokerCordoned(broker.id(), true)));
+            image.brokers().stream()
+                    .filter(BrokerImage::demoted)
+                    .forEach(broker -> record(new MetadataRecord.BrokerDemoted(broker.id(), true)));
             image.pools()
                     .forEach(pool -> record(
                             new PoolCreated(pool.id(), pool.poolClass(), pool.replicationFactor(), pool.rackAware())));

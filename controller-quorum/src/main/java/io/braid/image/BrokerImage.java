@@ -17,6 +17,7 @@ import org.apache.kafka.common.Uuid;
  * @param fenced a fenced broker leads no shard, and stays in an ISR only as the last member
  * @param cordoned a cordoned broker keeps its replicas but gets no new ones, and is elected only if no other broker
  *     can be
+ * @param demoted whether this incarnation has a slow disk, so that it leads and stays in an ISR only where it is needed
  */
 public record BrokerImage(
         int id,
@@ -28,7 +29,8 @@ public record BrokerImage(
         Optional<String> rack,
         List<FeatureRange> features,
         boolean fenced,
-        boolean cordoned) {
+        boolean cordoned,
+        boolean demoted) {
     public BrokerImage {
         Objects.requireNonNull(incarnation);
         Objects.requireNonNull(bootId);
@@ -38,7 +40,7 @@ public record BrokerImage(
         features = List.copyOf(features);
     }
 
-    /** Creates a broker that is not cordoned. */
+    /** Creates a broker that is neither cordoned nor demoted. */
     public BrokerImage(
             int id,
             long epoch,
@@ -49,7 +51,7 @@ public record BrokerImage(
             Optional<String> rack,
             List<FeatureRange> features,
             boolean fenced) {
-        this(id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, false);
+        this(id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, false, false);
     }
 
     /** Returns whether the broker may receive replicas, that is, it is neither fenced nor cordoned. */
@@ -63,10 +65,17 @@ public record BrokerImage(
     }
 
     BrokerImage withFenced(boolean now) {
-        return new BrokerImage(id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, now, cordoned);
+        return new BrokerImage(
+                id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, now, cordoned, demoted);
     }
 
     BrokerImage withCordoned(boolean now) {
-        return new BrokerImage(id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, now);
+        return new BrokerImage(
+                id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, now, demoted);
+    }
+
+    BrokerImage withDemoted(boolean now) {
+        return new BrokerImage(
+                id, epoch, incarnation, bootId, directoryIds, endpoints, rack, features, fenced, cordoned, now);
     }
 }

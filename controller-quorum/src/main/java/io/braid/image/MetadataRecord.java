@@ -47,6 +47,14 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** A broker was demoted or reinstated. */
+    record BrokerDemoted(int brokerId, boolean demoted) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.putBroker(image.requireBroker(brokerId).withDemoted(demoted));
+        }
+    }
+
     /** A broker may now lead shards and join ISRs. */
     record BrokerUnfenced(int brokerId) implements MetadataRecord {
         @Override

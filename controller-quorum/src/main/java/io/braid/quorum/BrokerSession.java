@@ -8,6 +8,7 @@ import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
@@ -172,6 +173,11 @@ public final class BrokerSession implements AutoCloseable {
      */
     public boolean isAcknowledgedWithin(Duration time) {
         return heartbeats.isAcknowledgedSince(runtime.nowNs() - time.toNanos());
+    }
+
+    /** Sets the state of the log directories, which the next heartbeats report. */
+    public void onDiskState(DiskState state) {
+        heartbeats.onDiskState(state);
     }
 
     /** Starts a controlled shutdown. Completes when this broker is fenced and no longer leads any shard. */
@@ -380,28 +386,37 @@ public final class BrokerSession implements AutoCloseable {
             LOG.warn("controllers no longer know this broker, registering again id={}", brokerId);
             register();
         }
-        if (response.error() == Errors.NONE) { leaveSilentControllers(from, response); }
-if (from != polled && !isLoadingSnapshot() && staleFeed.isStale(response.version(), images.image().version(), runtime.nowNs())) {
+        if (response.error() == Errors.NONE) {
+            leaveSilentControllers(from, response);
+        }
+        if (from != polled
+                && !isLoadingSnapshot()
+                && staleFeed.isStale(response.version(), images.image().version(), runtime.nowNs())) {
             LOG.info("metadata is not advancing, switching controller from={}", polled.target());
             pollFrom(from);
         }
     }
 
     /** Moves requests to a controller that has just responded, instead of waiting for their timeouts. */
-private void leaveSilentControllers(ControllerChannel responsive, BrokerHeartbeatResponse response) {
-if (responsive != polled && heartbeats.isSilent(polled) && !isLoadingSnapshot() && response.version() >= images.image().version()) {
-LOG.info("controller is silent, switching controller from={}", polled.target());
-pollFrom(responsive);
-}
-if (controllers.isNamedBy(response.leader(), responsive)) {
-for (ControllerChannel other : controllers.all()) {
-if (other != responsive && heartbeats.isSilent(other)) {
-controllers.leaderLost(other, response.leader());
-thread.abandon(other);
-}}}
-}
+    private void leaveSilentControllers(ControllerChannel responsive, BrokerHeartbeatResponse response) {
+        if (responsive != polled
+                && heartbeats.isSilent(polled)
+                && !isLoadingSnapshot()
+                && response.version() >= images.image().version()) {
+            LOG.info("controller is silent, switching controller from={}", polled.target());
+            pollFrom(responsive);
+        }
+        if (controllers.isNamedBy(response.leader(), responsive)) {
+            for (ControllerChannel other : controllers.all()) {
+                if (other != responsive && heartbeats.isSilent(other)) {
+                    controllers.leaderLost(other, response.leader());
+                    thread.abandon(other);
+                }
+            }
+        }
+    }
 
-/** The image does not advance during a transfer, and a switch of controllers would restart it. */
+    /** The image does not advance during a transfer, and a switch of controllers would restart it. */
     private boolean isLoadingSnapshot() {
         return metadata.isInSnapshot() || peers.isDownloading();
     }

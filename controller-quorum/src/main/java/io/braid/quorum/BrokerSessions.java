@@ -45,8 +45,8 @@ final class BrokerSessions {
     private final LeaderHints hints;
     private final Executor thread;
     private final Liveness liveness;
-private final SilentBrokers silence;
-private final long raftSilenceMs;
+    private final SilentBrokers silence;
+    private final long raftSilenceMs;
     private final Set<Long> watchedConnections = new HashSet<>();
     private final Set<Integer> fencing = new HashSet<>();
     private final Map<Integer, LastHeartbeat> contacted = new TreeMap<>();
@@ -58,9 +58,10 @@ private final long raftSilenceMs;
         this.hints = hints;
         this.thread = thread;
         this.liveness = new Liveness(config, runtime.nowNs());
-this.silence = new SilentBrokers(config, TimeUnit.MILLISECONDS.toNanos(ControllerService.TICK_MS), runtime.nowNs());
-this.raftSilenceMs = node.electionTimeout().toMillis() * 2 / 3;
-}
+        this.silence =
+                new SilentBrokers(config, TimeUnit.MILLISECONDS.toNanos(ControllerService.TICK_MS), runtime.nowNs());
+        this.raftSilenceMs = node.electionTimeout().toMillis() * 2 / 3;
+    }
 
     /**
      * Registers a broker.
@@ -148,9 +149,11 @@ this.raftSilenceMs = node.electionTimeout().toMillis() * 2 / 3;
         watch(request.brokerId(), connection);
         contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
         if (request.desiredState() == DesiredState.SERVE) {
-silence.onHeartbeat(request.brokerId(), request.brokerEpoch(), now);
-} else { silence.ignore(request.brokerId()); }
-if (request.desiredState() == DesiredState.LEAVE) {
+            silence.onHeartbeat(request.brokerId(), request.brokerEpoch(), now);
+        } else {
+            silence.ignore(request.brokerId());
+        }
+        if (request.desiredState() == DesiredState.LEAVE) {
             liveness.forget(request.brokerId(), request.brokerEpoch());
         } else {
             liveness.onHeartbeat(request.brokerId(), request.brokerEpoch(), connection.id(), now);
@@ -183,7 +186,7 @@ if (request.desiredState() == DesiredState.LEAVE) {
             }
         }
         liveness.startLeading(live, nowNs);
-silence.retain(live.keySet());
+        silence.retain(live.keySet());
     }
 
     void stopLeading() {
@@ -196,25 +199,31 @@ silence.retain(live.keySet());
     }
 
     /** Checks the sessions. Called on every tick of the controller, active or not. */
-void tick(long nowNs) {
-silence.tick(nowNs);
-// Queue the expiry, so that heartbeats that have already arrived are processed first.
-if (leading && !failed(nowNs).isEmpty()) { thread.execute(() -> expire(nowNs)); }
-}
+    void tick(long nowNs) {
+        silence.tick(nowNs);
+        // Queue the expiry, so that heartbeats that have already arrived are processed first.
+        if (leading && !failed(nowNs).isEmpty()) {
+            thread.execute(() -> expire(nowNs));
+        }
+    }
 
-private List<Liveness.Expired> failed(long nowNs) {
-List<Liveness.Expired> failed = new ArrayList<>(liveness.expired(nowNs));
-silence.silent().stream().filter(broker -> !respondsAsVoter(broker.brokerId())).forEach(failed::add);
-return failed;
-}
+    private List<Liveness.Expired> failed(long nowNs) {
+        List<Liveness.Expired> failed = new ArrayList<>(liveness.expired(nowNs));
+        silence.silent().stream()
+                .filter(broker -> !respondsAsVoter(broker.brokerId()))
+                .forEach(failed::add);
+        return failed;
+    }
 
-/** Raft has its own threads and connections, so a response there shows that the machine is running. */
-private boolean respondsAsVoter(int nodeId) {
-return node.info().voters().stream().anyMatch(voter -> voter.nodeId() == nodeId && voter.silentMs() < raftSilenceMs);
-}
+    /** Raft has its own threads and connections, so a response there shows that the machine is running. */
+    private boolean respondsAsVoter(int nodeId) {
+        return node.info().voters().stream()
+                .anyMatch(voter -> voter.nodeId() == nodeId && voter.silentMs() < raftSilenceMs);
+    }
 
     /** Fences the brokers whose sessions have expired, with one command each. */
-    private void expire(long nowNs) { for (Liveness.Expired removed : failed(nowNs)) {
+    private void expire(long nowNs) {
+        for (Liveness.Expired removed : failed(nowNs)) {
             ClusterImage image = node.image();
             Optional<BrokerImage> broker = image.broker(removed.brokerId());
             boolean serves = broker.isPresent()
@@ -222,7 +231,7 @@ return node.info().voters().stream().anyMatch(voter -> voter.nodeId() == nodeId 
                     && Fencing.changes(image, removed.brokerId());
             if (!serves || !leading) {
                 liveness.forget(removed.brokerId(), removed.brokerEpoch());
-silence.ignore(removed.brokerId());
+                silence.ignore(removed.brokerId());
             } else if (fencing.add(removed.brokerId())) {
                 LOG.info("broker session expired, fencing id={} epoch={}", removed.brokerId(), removed.brokerEpoch());
                 node.submit(new Command.FenceBroker(removed.brokerId(), removed.brokerEpoch()))

@@ -13,6 +13,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.DescribeBalancerRequest;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.QuorumStatusRequest;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * <li>{@link MetadataPolls}: long polls for metadata
  * <li>{@link QuorumRequests}: quorum status and changes
  * <li>{@link LeaderDuties}: background duties
+ * <li>{@link SlowDisks}: demotions
  * </ul>
  *
  * <p>Commands go to the {@link QuorumNode}.
@@ -64,6 +66,7 @@ public final class ControllerService implements AutoCloseable {
     private final BrokerSessions brokers;
     private final QuorumRequests quorum;
     private final LeaderDuties duties;
+    private final SlowDisks disks;
     private final BalancerService balancer;
     private final NewTopicDefaults newTopics;
     private final MetadataBudget budget;
@@ -87,11 +90,16 @@ public final class ControllerService implements AutoCloseable {
         this.brokers = new BrokerSessions(node, config.liveness(), hints, onThread);
         this.quorum = new QuorumRequests(node, hints, onThread);
         this.duties = new LeaderDuties(node, config, onThread);
+        this.disks = new SlowDisks(node);
         this.newTopics = config.newTopics();
         this.budget = new MetadataBudget(config.maxMetadataBytes());
         this.balancer = new BalancerService(node, hints, config.balancer(), budget);
         thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
         node.addListener(fromQuorum);
+    }
+
+    void onDiskState(DiskState state) {
+        onThread(() -> disks.onOwnDisk(state));
     }
 
     BalancerService balancer() {
@@ -137,6 +145,7 @@ public final class ControllerService implements AutoCloseable {
     private CompletableFuture<? extends ApiMessage> dispatch(
             ApiMessage request, ConnectionState connection, boolean local) {
         if (request instanceof BrokerHeartbeatRequest heartbeat) {
+            disks.onHeartbeat(heartbeat);
             return brokers.heartbeat(heartbeat, connection);
         }
         if (request instanceof FetchMetadataRequest fetch) {
@@ -213,6 +222,7 @@ public final class ControllerService implements AutoCloseable {
             polls.tick(now);
             brokers.tick(now);
             if (leading) {
+                disks.tick(now);
                 duties.tick(now);
             }
         } catch (RuntimeException e) {

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DesiredState;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,9 @@ final class HeartbeatLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
 
     /** Slightly less than two default intervals, so that the second next round of heartbeats detects the silence. */
-private static final long SILENCE_NS = 900_000_000;
+    private static final long SILENCE_NS = 900_000_000;
 
-/** Receives responses on any thread. Must not block. */
+    /** Receives responses on any thread. Must not block. */
     interface Listener {
         void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
@@ -41,7 +42,8 @@ private static final long SILENCE_NS = 900_000_000;
     private final ScheduledThreadPoolExecutor thread;
     private final Map<ControllerChannel, Long> lastResponseNs = new ConcurrentHashMap<>();
     private final Map<ControllerChannel, Long> awaitedSinceNs = new ConcurrentHashMap<>();
-private volatile long brokerEpoch = -1;
+    private volatile DiskState disk = DiskState.HEALTHY;
+    private volatile long brokerEpoch = -1;
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
 
     HeartbeatLoop(
@@ -73,6 +75,10 @@ private volatile long brokerEpoch = -1;
         sendNow();
     }
 
+    void onDiskState(DiskState state) {
+        disk = state;
+    }
+
     /** Returns whether a majority of controllers has responded since the given {@code runtime.nowNs()} value. */
     boolean isAcknowledgedSince(long sinceNs) {
         List<ControllerChannel> all = controllers.get();
@@ -84,12 +90,14 @@ private volatile long brokerEpoch = -1;
     }
 
     /** Returns whether a controller in another process has left a heartbeat without a response for too long. */
-boolean isSilent(ControllerChannel controller) {
-Long sinceNs = awaitedSinceNs.get(controller);
-return sinceNs != null && runtime.nowNs() - sinceNs >= SILENCE_NS && !(controller instanceof LocalControllerChannel);
-}
+    boolean isSilent(ControllerChannel controller) {
+        Long sinceNs = awaitedSinceNs.get(controller);
+        return sinceNs != null
+                && runtime.nowNs() - sinceNs >= SILENCE_NS
+                && !(controller instanceof LocalControllerChannel);
+    }
 
-private void sendNow() {
+    private void sendNow() {
         try {
             thread.execute(this::sendAll);
         } catch (RejectedExecutionException e) {
@@ -102,15 +110,16 @@ private void sendNow() {
             return;
         }
         try {
-            BrokerHeartbeatRequest heartbeat =
-                    new BrokerHeartbeatRequest(brokerId, brokerEpoch, imageVersion.getAsLong(), desiredState);
+            BrokerHeartbeatRequest heartbeat = new BrokerHeartbeatRequest(
+                            brokerId, brokerEpoch, imageVersion.getAsLong(), desiredState)
+                    .withDisk(disk);
             List<ControllerChannel> all = controllers.get();
-awaitedSinceNs.keySet().retainAll(all);
-for (ControllerChannel controller : all) {
-awaitedSinceNs.putIfAbsent(controller, runtime.nowNs());
+            awaitedSinceNs.keySet().retainAll(all);
+            for (ControllerChannel controller : all) {
+                awaitedSinceNs.putIfAbsent(controller, runtime.nowNs());
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
                     awaitedSinceNs.remove(controller);
-if (response instanceof BrokerHeartbeatResponse reply) {
+                    if (response instanceof BrokerHeartbeatResponse reply) {
                         // A controller that is still starting does not count toward the majority.
                         if (reply.error() != Errors.NOT_CONTROLLER) {
                             lastResponseNs.put(controller, runtime.nowNs());

@@ -56,10 +56,10 @@ final class KnownControllers implements AutoCloseable {
     }
 
     boolean isNamedBy(Leader hint, ControllerChannel one) {
-return find(hint.nodeId(), hint.host(), hint.port()).equals(Optional.of(one));
-}
+        return find(hint.nodeId(), hint.host(), hint.port()).equals(Optional.of(one));
+    }
 
-/** Connects to the controllers that the metadata added, and closes the channels to those that it removed. */
+    /** Connects to the controllers that the metadata added, and closes the channels to those that it removed. */
     void onControllersChanged(List<ControllerImage> now) {
         if (now.isEmpty() || now.equals(named) || connector.isEmpty()) {
             return;

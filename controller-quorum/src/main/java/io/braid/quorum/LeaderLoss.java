@@ -76,10 +76,13 @@ final class LeaderLoss implements RaftInterceptor {
                     || !division.getInfo().isAlive()
                     || division.getInfo().getCurrentTerm() != term
                     || isListening(RaftSetup.voter(peer))) {
-                return; }
-Succession succession = new Succession(division, leader, term);
-if (succession.isSuccessor()) { succession.startElection(); }
-} catch (IOException | RuntimeException e) {
+                return;
+            }
+            Succession succession = new Succession(division, leader, term);
+            if (succession.isSuccessor()) {
+                succession.startElection();
+            }
+        } catch (IOException | RuntimeException e) {
             LOG.debug("cannot start an early election; waiting for the election timeout", e);
         } finally {
             checking.set(false);
@@ -99,5 +102,4 @@ if (succession.isSuccessor()) { succession.startElection(); }
             return false;
         }
     }
-
 }

@@ -81,12 +81,13 @@ final class MemberWatch implements AutoCloseable {
     }
 
     /** Also replaces a silent leader. */
-void watchLeader(Duration electionTimeout) {
-SilentLeader leader = new SilentLeader(server, electionTimeout);
-var unused = thread.scheduleWithFixedDelay(leader, leader.intervalMs(), leader.intervalMs(), TimeUnit.MILLISECONDS);
-}
+    void watchLeader(Duration electionTimeout) {
+        SilentLeader leader = new SilentLeader(server, electionTimeout);
+        var unused =
+                thread.scheduleWithFixedDelay(leader, leader.intervalMs(), leader.intervalMs(), TimeUnit.MILLISECONDS);
+    }
 
-private void check() {
+    private void check() {
         try {
             if (server.getLifeCycleState().isClosingOrClosed()) {
                 onClosed.run();

@@ -39,7 +39,9 @@ final class PromptCandidate implements RaftInterceptor {
             @Override
             public void onMessage(Q message) {
                 super.onMessage(message); // respond to the candidate first
-                if (message instanceof RequestVoteRequestProto request && !Succession.QUERY.equals(TermIndex.valueOf(request.getCandidateLastEntry()))) { onVoteRequest(request);
+                if (message instanceof RequestVoteRequestProto request
+                        && !Succession.QUERY.equals(TermIndex.valueOf(request.getCandidateLastEntry()))) {
+                    onVoteRequest(request);
                 }
             }
         };

@@ -6,6 +6,7 @@ import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -162,6 +163,11 @@ public final class QuorumController implements AutoCloseable {
     /** Returns an in-process channel to this controller. */
     public ControllerChannel channel() {
         return service.channel();
+    }
+
+    /** Sets the state of the metadata log's disk. Callable from any thread. */
+    public void onDiskState(DiskState state) {
+        service.onDiskState(state);
     }
 
     public BalancerActivity balancer() {

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -193,7 +194,12 @@ public final class QuorumNode implements AutoCloseable {
 
     /** Returns the best successor: the recently responsive voter with the longest log. */
     Optional<Voter> successor() {
+        return successor(nodeId -> true);
+    }
+
+    Optional<Voter> successor(IntPredicate eligible) {
         return info().voters().stream()
+                .filter(v -> eligible.test(v.nodeId()))
                 .filter(v -> v.nodeId() != self().nodeId() && v.silentMs() >= 0 && v.silentMs() < RUNNING_MS)
                 .max(Comparator.comparingLong(QuorumInfo.VoterInfo::logEndIndex))
                 .map(Voter::of);

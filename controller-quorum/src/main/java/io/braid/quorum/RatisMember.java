@@ -53,7 +53,9 @@ final class RatisMember implements RaftMember {
             member.server.start();
             MetadataFiles.checkEnd(config, member.server.getDivision(RaftSetup.GROUP));
             member.watch.start();
-if (config.networked()) { member.watch.watchLeader(config.electionTimeoutMin()); }
+            if (config.networked()) {
+                member.watch.watchLeader(config.electionTimeoutMin());
+            }
         } catch (CompletionException | IllegalStateException e) {
             member.abortStart();
             throw MetadataFiles.explain(config, e);

@@ -61,14 +61,16 @@ public final class RepeatingGrpc implements RpcType {
         }
 
         /** Doubles Ratis's heartbeat rate, so that a leader survives a pause of three quarters of the election timeout. */
-@Override
-public long getHeartbeatWaitTimeMs() {
-long intervalMs = getServer().properties().minRpcTimeoutMs() / 4;
-long quietMs = Math.min(getFollower().getLastRpcResponseTime().elapsedTimeMs(), getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
-return Math.min(super.getHeartbeatWaitTimeMs(), intervalMs - quietMs);
-}
+        @Override
+        public long getHeartbeatWaitTimeMs() {
+            long intervalMs = getServer().properties().minRpcTimeoutMs() / 4;
+            long quietMs = Math.min(
+                    getFollower().getLastRpcResponseTime().elapsedTimeMs(),
+                    getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
+            return Math.min(super.getHeartbeatWaitTimeMs(), intervalMs - quietMs);
+        }
 
-private void repeat(long nowNs) {
+        private void repeat(long nowNs) {
             FollowerInfo follower = getFollower();
             long matched = follower.getMatchIndex();
             long last = follower.getNextIndex() - 1;

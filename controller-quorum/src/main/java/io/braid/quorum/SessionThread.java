@@ -3,8 +3,8 @@ package io.braid.quorum;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.FetchMetadataRequest;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,13 +19,15 @@ import org.slf4j.LoggerFactory;
 final class SessionThread {
     private static final Logger LOG = LoggerFactory.getLogger(SessionThread.class);
 
+    private record Request(ControllerChannel to, CompletableFuture<ApiMessage> response) {}
+
     private final SessionConfig config;
     private final ScheduledThreadPoolExecutor executor;
-    
-/** The requests in flight, except for polls, in the order of sending. Owned by the session thread. */
-private final Map<CompletableFuture<ApiMessage>, ControllerChannel> inFlight = new LinkedHashMap<>();
 
-private volatile boolean closed;
+    /** The requests in flight, except for polls, in the order of sending. Owned by the session thread. */
+    private final Set<Request> inFlight = new LinkedHashSet<>();
+
+    private volatile boolean closed;
 
     SessionThread(NodeRuntime runtime, SessionConfig config) {
         this.config = config;
@@ -66,10 +68,13 @@ private volatile boolean closed;
     /** Sends a request, and passes the response or failure to the callback on the session thread. */
     <T extends ApiMessage> void request(
             ControllerChannel controller, ApiMessage request, Class<T> reply, BiConsumer<T, Throwable> then) {
-        CompletableFuture<ApiMessage> sent = controller.send(request, config.requestTimeout());
-if (!(request instanceof FetchMetadataRequest)) { inFlight.put(sent, controller); }
-sent.whenComplete((response, failure) -> execute(() -> {
-inFlight.remove(sent);
+        Request sent = new Request(controller, controller.send(request, config.requestTimeout()));
+        if (!(request instanceof FetchMetadataRequest)) {
+            inFlight.add(sent);
+        }
+        sent.response()
+                .whenComplete((response, failure) -> execute(() -> {
+                    inFlight.remove(sent);
                     if (failure == null && reply.isInstance(response)) {
                         then.accept(reply.cast(response), null);
                     } else {
@@ -79,11 +84,15 @@ inFlight.remove(sent);
     }
 
     /** Fails the requests to a former active controller, so that their senders retry. Call it on the session thread. */
-void abandon(ControllerChannel controller) {
-inFlight.forEach((sent, to) -> { if (to == controller) { sent.completeExceptionally(new IOException("the controller is silent")); } });
-}
+    void abandon(ControllerChannel controller) {
+        inFlight.forEach(sent -> {
+            if (sent.to() == controller) {
+                sent.response().completeExceptionally(new IOException("the controller is silent"));
+            }
+        });
+    }
 
-private void guarded(Runnable task) {
+    private void guarded(Runnable task) {
         try {
             if (!closed) {
                 task.run();

@@ -64,9 +64,11 @@ final class SilentBrokers {
     }
 
     /** Forgets all other brokers, which were fenced while another controller was active. */
-void retain(Set<Integer> brokerIds) { brokers.keySet().retainAll(brokerIds); }
+    void retain(Set<Integer> brokerIds) {
+        brokers.keySet().retainAll(brokerIds);
+    }
 
-/** Returns the brokers that were silent at the last tick and have not been heard since. */
+    /** Returns the brokers that were silent at the last tick and have not been heard since. */
     List<Liveness.Expired> silent() {
         if (ticks.recentNs() >= LONG_STALL_NS) {
             return List.of();

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * becomes a candidate, so the vote is not split. Blocks; owned by one thread.
  */
 final class Succession {
-private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
-/** The log end in a pre-vote request that only queries a voter. No voter grants it, which would restart its election timer. */
-static final TermIndex QUERY = TermIndex.valueOf(0, Long.MAX_VALUE);
+    /** The log end in a pre-vote request that only queries a voter. No voter grants it, which would restart its election timer. */
+    static final TermIndex QUERY = TermIndex.valueOf(0, Long.MAX_VALUE);
 
     private static final long SURVEY_TIMEOUT_MS = 1000;
 
@@ -42,17 +42,19 @@ static final TermIndex QUERY = TermIndex.valueOf(0, Long.MAX_VALUE);
         thread.start();
     };
 
+    private final RaftServer.Division division;
+    private final RaftServer server;
+    private final RaftPeerId leader;
+    private final long term;
+    private final Set<RaftPeerId> responsive = new HashSet<>();
+    private final Set<RaftPeerId> confirming = new HashSet<>();
 
-private final RaftServer.Division division;
-private final RaftServer server;
-private final RaftPeerId leader;
-private final long term;
-private final Set<RaftPeerId> responsive = new HashSet<>();
-private final Set<RaftPeerId> confirming = new HashSet<>();
-
-Succession(RaftServer.Division division, RaftPeerId leader, long term) {
-this.division = division; this.server = division.getRaftServer(); this.leader = leader; this.term = term;
-}
+    Succession(RaftServer.Division division, RaftPeerId leader, long term) {
+        this.division = division;
+        this.server = division.getRaftServer();
+        this.leader = leader;
+        this.term = term;
+    }
 
     /** The state of a voter that has survived the leader. */
     record Survivor(String id, long term, TermIndex lastEntry) {}
@@ -67,65 +69,87 @@ this.division = division; this.server = division.getRaftServer(); this.leader = 
                 .map(Survivor::id);
     }
 
+    /** Loads gRPC's client in the background, which a follower has not used. */
+    static void warmUp(RaftServer server, RaftPeerId leader) {
+        NEW_THREAD.execute(() -> preVote(server, leader, QUERY));
+    }
 
-/** Loads gRPC's client in the background, which a follower has not used. */
-static void warmUp(RaftServer server, RaftPeerId leader) { NEW_THREAD.execute(() -> preVote(server, leader, QUERY)); }
+    /** Queries the other followers, and returns whether this one should become the candidate. */
+    boolean isSuccessor() {
+        List<RaftPeerId> voters = division.getRaftConf().getCurrentPeers().stream()
+                .map(RaftPeer::getId)
+                .toList();
+        TermIndex own = lastEntry();
+        if (own == null || !voters.contains(server.getId())) {
+            return false;
+        }
+        String self = server.getId().toString();
+        List<Survivor> survivors = new ArrayList<>();
+        responsive.clear();
+        survey(voters.stream().filter(id -> !id.equals(leader) && !id.equals(server.getId())), QUERY)
+                .forEach((voter, response) -> {
+                    responsive.add(voter);
+                    survivors.add(new Survivor(
+                            voter.toString(), response.getTerm(), TermIndex.valueOf(response.getLastEntry())));
+                });
+        survivors.add(new Survivor(self, division.getInfo().getCurrentTerm(), own));
+        return successor(survivors, voters.size(), term).equals(Optional.of(self));
+    }
 
-/** Queries the other followers, and returns whether this one should become the candidate. */
-boolean isSuccessor() {
-List<RaftPeerId> voters = division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).toList();
-TermIndex own = lastEntry();
-if (own == null || !voters.contains(server.getId())) { return false; }
-String self = server.getId().toString();
-List<Survivor> survivors = new ArrayList<>();
-responsive.clear();
-survey(voters.stream().filter(id -> !id.equals(leader) && !id.equals(server.getId())), QUERY).forEach((voter, response) -> {
-responsive.add(voter);
-survivors.add(new Survivor(voter.toString(), response.getTerm(), TermIndex.valueOf(response.getLastEntry())));
-});
-survivors.add(new Survivor(self, division.getInfo().getCurrentTerm(), own));
-return successor(survivors, voters.size(), term).equals(Optional.of(self));
-}
+    /**
+     * Returns whether a majority has missed the leader for an election timeout. Call it after {@link #isSuccessor}. A voter
+     * grants only one pre-vote per timeout, so the grants of earlier calls count too.
+     */
+    boolean isConfirmed() {
+        survey(responsive.stream().filter(id -> !confirming.contains(id)), lastEntry())
+                .forEach((voter, response) -> {
+                    if (response.getServerReply().getSuccess()) {
+                        confirming.add(voter);
+                    }
+                });
+        return 2 * (confirming.size() + 1)
+                > division.getRaftConf().getCurrentPeers().size();
+    }
 
-/**
- * Returns whether a majority has missed the leader for an election timeout. Call it after {@link #isSuccessor}. A voter
- * grants only one pre-vote per timeout, so the grants of earlier calls count too.
- */
-boolean isConfirmed() {
-survey(responsive.stream().filter(id -> !confirming.contains(id)), lastEntry()).forEach((voter, response) -> {
-if (response.getServerReply().getSuccess()) { confirming.add(voter); }
-});
-return 2 * (confirming.size() + 1) > division.getRaftConf().getCurrentPeers().size();
-}
+    void startElection() throws IOException {
+        LOG.info("event=controller_leader_lost leader={} term={}", leader, term);
+        server.startLeaderElection(PromptCandidate.takeOver(leader, server.getId(), lastEntry()));
+    }
 
-void startElection() throws IOException {
-LOG.info("event=controller_leader_lost leader={} term={}", leader, term);
-server.startLeaderElection(PromptCandidate.takeOver(leader, server.getId(), lastEntry()));
-}
+    private TermIndex lastEntry() {
+        return division.getRaftLog().getLastEntryTermIndex();
+    }
 
-private TermIndex lastEntry() { return division.getRaftLog().getLastEntryTermIndex(); }
+    private Map<RaftPeerId, RequestVoteReplyProto> survey(Stream<RaftPeerId> voters, TermIndex end) {
+        Map<RaftPeerId, CompletableFuture<Optional<RequestVoteReplyProto>>> requests = new HashMap<>();
+        voters.forEach(id -> requests.put(
+                id,
+                CompletableFuture.supplyAsync(
+                                () -> preVote(server, id, end).or(() -> reconnectAndRetry(id, end)), NEW_THREAD)
+                        .completeOnTimeout(Optional.empty(), SURVEY_TIMEOUT_MS, TimeUnit.MILLISECONDS)));
+        Map<RaftPeerId, RequestVoteReplyProto> responses = new HashMap<>();
+        requests.forEach((id, request) -> request.join().ifPresent(response -> responses.put(id, response)));
+        return responses;
+    }
 
-private Map<RaftPeerId, RequestVoteReplyProto> survey(Stream<RaftPeerId> voters, TermIndex end) {
-Map<RaftPeerId, CompletableFuture<Optional<RequestVoteReplyProto>>> requests = new HashMap<>();
-voters.forEach(id -> requests.put(id, CompletableFuture.supplyAsync(() -> preVote(server, id, end).or(() -> reconnectAndRetry(id, end)), NEW_THREAD)
- .completeOnTimeout(Optional.empty(), SURVEY_TIMEOUT_MS, TimeUnit.MILLISECONDS)));
-Map<RaftPeerId, RequestVoteReplyProto> responses = new HashMap<>();
-requests.forEach((id, request) -> request.join().ifPresent(response -> responses.put(id, response)));
-return responses;
-}
+    /** Skips the backoff that gRPC applies to a voter that was down earlier. */
+    private Optional<RequestVoteReplyProto> reconnectAndRetry(RaftPeerId voter, TermIndex end) {
+        SilentVoters.renew(server, voter);
+        return preVote(server, voter, end);
+    }
 
-/** Skips the backoff that gRPC applies to a voter that was down earlier. */
-private Optional<RequestVoteReplyProto> reconnectAndRetry(RaftPeerId voter, TermIndex end) {
-SilentVoters.renew(server, voter);
-return preVote(server, voter, end);
-}
-
-/** Sends a pre-vote request, which changes no term. The response has the voter's last entry. */
-private static Optional<RequestVoteReplyProto> preVote(RaftServer server, RaftPeerId voter, TermIndex end) {
-try {
-return Optional.of(server.getServerRpc().requestVote(RequestVoteRequestProto.newBuilder()
-.setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(RaftGroupMemberId.valueOf(server.getId(), RaftSetup.GROUP), voter))
-.setCandidateLastEntry(end.toProto()).setPreVote(true).build()));
-} catch (IOException | RuntimeException e) { return Optional.empty(); }
-}
+    /** Sends a pre-vote request, which changes no term. The response has the voter's last entry. */
+    private static Optional<RequestVoteReplyProto> preVote(RaftServer server, RaftPeerId voter, TermIndex end) {
+        try {
+            return Optional.of(server.getServerRpc()
+                    .requestVote(RequestVoteRequestProto.newBuilder()
+                            .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(
+                                    RaftGroupMemberId.valueOf(server.getId(), RaftSetup.GROUP), voter))
+                            .setCandidateLastEntry(end.toProto())
+                            .setPreVote(true)
+                            .build()));
+        } catch (IOException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
 }

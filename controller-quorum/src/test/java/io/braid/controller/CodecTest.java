@@ -183,6 +183,7 @@ class CodecTest {
                 Arguments.of(new MetadataRecord.DelegationTokenChanged(TOKEN), "1300" + TOKEN_HEX + "00"),
                 Arguments.of(new MetadataRecord.DelegationTokenDeleted("i"), "1400" + "0169" + "00"),
                 Arguments.of(new MetadataRecord.BrokerCordoned(300, true), "1100ac020100"),
+                Arguments.of(new MetadataRecord.BrokerDemoted(300, true), "1c00ac020100"),
                 Arguments.of(
                         new MetadataRecord.AclsChanged(new AclGrant(
                                 "User:a",
@@ -328,6 +329,7 @@ class CodecTest {
                 Arguments.of(
                         new Command.RecoverShard(2, 3, 1, List.of(300L, 4L)), "1900" + "020301" + "02ac0204" + "00"),
                 Arguments.of(new Command.CordonBroker(300, true), "1100ac020100"),
+                Arguments.of(new Command.DemoteBroker(300, 7, true), "1e00ac02070100"),
                 Arguments.of(
                         new Command.AlterShards(
                                 1,

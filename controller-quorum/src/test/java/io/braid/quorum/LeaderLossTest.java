@@ -60,6 +60,15 @@ class LeaderLossTest {
 
     @Test
     void aKilledLeaderIsReplacedWithoutAnElectionTimeout() throws Exception {
+        assertReplacedAfter("KILL", ELECTION_TIMEOUT);
+    }
+
+    @Test
+    void aSuspendedLeaderIsReplacedAfterTheMinimumElectionTimeout() throws Exception {
+        assertReplacedAfter("STOP", Duration.ofSeconds(2));
+    }
+
+    private void assertReplacedAfter(String signal, Duration minTimeout) throws Exception {
         List<String> setup = List.of(
                 directory.toString(),
                 "" + TestQuorum.freePort(),
@@ -72,9 +81,9 @@ class LeaderLossTest {
                 System.getProperty("java.class.path"),
                 LeaderLossTest.class.getName()));
         command.addAll(setup);
-        // Only the other process has a short timeout, so only it can win an ordinary election after the first.
-        try (QuorumNode two = start(2, setup, ELECTION_TIMEOUT);
-                QuorumNode three = start(3, setup, ELECTION_TIMEOUT)) {
+        // Only the other process has a short maximum timeout, so only it can win an ordinary election after the first.
+        try (QuorumNode two = start(2, setup, minTimeout, ELECTION_TIMEOUT.multipliedBy(2));
+                QuorumNode three = start(3, setup, minTimeout, ELECTION_TIMEOUT.multipliedBy(2))) {
             Process one = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(directory.resolve("1.log").toFile())
@@ -88,23 +97,26 @@ class LeaderLossTest {
                             .allMatch(node -> node.leaderId() == 1
                                     && !node.image().clusterId().isEmpty());
                 });
+                new ProcessBuilder("sh", "-c", "kill -" + signal + " " + one.pid())
+                        .start()
+                        .waitFor();
+                TestQuorum.await("no survivor leads", () -> two.leads() || three.leads());
             } finally {
                 one.destroyForcibly().waitFor();
             }
-
-            TestQuorum.await("no survivor leads", () -> two.leads() || three.leads());
         }
     }
 
     /** Runs voter 1 until it is killed or the test's process ends. It creates the cluster once it leads. */
     public static void main(String[] setup) throws Exception {
-        QuorumNode node = start(1, List.of(setup), Duration.ofSeconds(4));
+        QuorumNode node = start(1, List.of(setup), Duration.ofSeconds(4), Duration.ofSeconds(8));
         node.ready().get(2, TimeUnit.MINUTES);
         TestClusters.createWithOneBroker(node);
         System.exit(System.in.read());
     }
 
-    private static QuorumNode start(int id, List<String> setup, Duration timeout) throws IOException {
+    private static QuorumNode start(int id, List<String> setup, Duration timeout, Duration maxTimeout)
+            throws IOException {
         List<Voter> voters = voters(setup);
         return QuorumNode.start(
                 NodeRuntime.SYSTEM,
@@ -114,7 +126,7 @@ class LeaderLossTest {
                         "127.0.0.1",
                         Path.of(setup.get(0), "node-" + id),
                         timeout,
-                        timeout.multipliedBy(2),
+                        maxTimeout,
                         1000),
                 TestClusters::unexpected);
     }

@@ -4,6 +4,7 @@ import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumVoter;
+import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.NodeGauges;
@@ -294,7 +295,29 @@ public final class BraidNode implements AutoCloseable {
         if (broker != null) {
             serveBroker(metas);
         }
+        monitorDisks(List.copyOf(directories.keySet()), metadata, metrics);
         serving = true;
+    }
+
+    private void monitorDisks(List<Path> logDirectories, SessionMetadata metadata, NodeMetrics metrics) {
+        int thresholdMs = config.values().get(ReplicationKeys.SLOW_DISK_THRESHOLD_MS);
+        if (thresholdMs == 0) {
+            return;
+        }
+        List<DiskMonitor.Watcher> watchers = new ArrayList<>();
+        if (broker != null) {
+            watchers.add(new DiskMonitor.Watcher(logDirectories, metadata.session()::onDiskState));
+        }
+        if (controller != null) {
+            watchers.add(new DiskMonitor.Watcher(List.of(config.quorum().directory()), controller::onDiskState));
+        }
+        opened(new DiskMonitor(
+                runtime,
+                thresholdMs,
+                watchers,
+                () -> config.quorum().voters().size() > 1
+                        || metadata.image().brokers().size() > 1,
+                metrics.gauges()));
     }
 
     private AdminServer startAdmin(HostPort address, NodeMetrics metrics, NodeSecurity security) throws IOException {

@@ -25,6 +25,7 @@ import io.braid.quorum.QuorumNode;
 import io.braid.quorum.RaftTls;
 import io.braid.quorum.TopicStore;
 import io.braid.quorum.Voter;
+import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -113,6 +114,10 @@ final class ControllerRole implements AutoCloseable {
         return controller.channel();
     }
 
+    void onDiskState(DiskState state) {
+        controller.onDiskState(state);
+    }
+
     BalancerActivity balancer() {
         return controller.balancer();
     }
@@ -154,7 +159,7 @@ final class ControllerRole implements AutoCloseable {
 
     private static ControllerConfig service(NodeRuntime runtime, NodeConfig config, HeapShares heap) {
         NodeConfig.Quorum quorum = config.quorum();
-        
+
         return new ControllerConfig(
                 liveness(config),
                 Duration.ofMillis(quorum.balanceIntervalMs()),
@@ -168,12 +173,18 @@ final class ControllerRole implements AutoCloseable {
     }
 
     static LivenessConfig liveness(NodeConfig config) {
-LivenessConfig defaults = LivenessConfig.DEFAULT;
-LivenessConfig fixed = new LivenessConfig( Duration.ofMillis(config.quorum().sessionTimeoutMs()), defaults.closedConnectionGrace(), defaults.newLeaderGrace(), defaults.startGrace());
-return config.values().isSet(QuorumKeys.BROKER_SESSION_TIMEOUT_MS.name()) ? fixed : fixed.withEarlyFencing(Duration.ofMillis(config.quorum().heartbeatIntervalMs()));
-}
+        LivenessConfig defaults = LivenessConfig.DEFAULT;
+        LivenessConfig fixed = new LivenessConfig(
+                Duration.ofMillis(config.quorum().sessionTimeoutMs()),
+                defaults.closedConnectionGrace(),
+                defaults.newLeaderGrace(),
+                defaults.startGrace());
+        return config.values().isSet(QuorumKeys.BROKER_SESSION_TIMEOUT_MS.name())
+                ? fixed
+                : fixed.withEarlyFencing(Duration.ofMillis(config.quorum().heartbeatIntervalMs()));
+    }
 
-private static NewTopicDefaults newTopics(NodeConfig config) {
+    private static NewTopicDefaults newTopics(NodeConfig config) {
         return new NewTopicDefaults(
                 config.values().isSet(TopicDefaultKeys.NUM_PARTITIONS.name())
                         ? config.topics().numPartitions()

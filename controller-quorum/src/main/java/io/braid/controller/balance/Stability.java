@@ -28,6 +28,9 @@ final class Stability {
         boolean first = brokers.isEmpty();
         brokers.keySet().removeIf(id -> image.broker(id).isEmpty());
         for (BrokerImage broker : image.brokers()) {
+            if (broker.demoted() && !broker.fenced()) {
+                disturb("broker " + broker.id() + " was demoted for a slow disk", nowMs);
+            }
             Seen seen = brokers.get(broker.id());
             if (seen == null || seen.epoch() != broker.epoch() || seen.fenced() != broker.fenced()) {
                 brokers.put(broker.id(), new Seen(broker.epoch(), broker.fenced(), nowMs));
@@ -46,6 +49,9 @@ final class Stability {
     /** Returns the reason why moves that are not urgent must wait, if there is one. */
     Optional<String> obstacle(Collection<PlannedBroker> all, BalancerSettings settings, long nowMs) {
         for (PlannedBroker broker : all) {
+            if (broker.image.demoted() && !broker.image.fenced()) {
+                return Optional.of(broker + " has a slow disk");
+            }
             if (broker.image.fenced() && !broker.shards.isEmpty() && !isLost(broker.id, settings, nowMs)) {
                 long leftMs = settings.brokerLostMs()
                         - (nowMs - brokers.get(broker.id).sinceMs());

@@ -1,5 +1,6 @@
 package io.braid.simulation.faults;
 
+import io.braid.image.BrokerImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.LogPosition;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -31,6 +33,8 @@ public final class DiskFaults implements Workload {
         this.cluster = cluster;
         directories = cluster.world.random("disks").oneIn(3) ? List.of("/data", "/data2") : List.of("/data");
         cluster.set("log.dirs=" + String.join(",", directories));
+        cluster.set(
+                "slow.disk.threshold.ms=" + cluster.world.random("slow disks").pick(List.of(50, 100, 200)));
     }
 
     @Override
@@ -38,6 +42,7 @@ public final class DiskFaults implements Workload {
         Outages outages = new Outages(cluster);
         return List.of(
                 outages.harmless("slow disk", 15, DiskFaults::slowDown),
+                outages.harmless("hanging disk", 15, DiskFaults::hang),
                 outages.harmless("full disk", 15, DiskFaults::fill),
                 outages.harmless("failing disk", 15, (machine, random) -> {
                     machine.disk.strikeAfter(
@@ -49,6 +54,12 @@ public final class DiskFaults implements Workload {
                 outages.destructive("corrupt files", 10, this::corruptDerivedFiles),
                 outages.destructive("lose flushed entries", 20, this::loseFlushedEntries),
                 outages.destructive("replace a disk", 10, this::replace));
+    }
+
+    @Override
+    public void verify() throws Exception {
+        cluster.world.await("the end of all demotions", () -> cluster.image().brokers().stream()
+                .noneMatch(BrokerImage::demoted));
     }
 
     private static SimProcess.Task slowDown(Machine machine, SeededRandom random) {
@@ -63,6 +74,25 @@ public final class DiskFaults implements Workload {
             }
         });
         return () -> repair(machine);
+    }
+
+    /** Blocks every fsync, or every access, until the repair. */
+    private static SimProcess.Task hang(Machine machine, SeededRandom random) {
+        boolean everything = random.oneIn(2);
+        AtomicBoolean hangs = new AtomicBoolean(true);
+        machine.disk.useLatency(access -> {
+            try {
+                while (hangs.get() && (everything || access == SimDisk.Access.FSYNC)) {
+                    Thread.sleep(20);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        return () -> {
+            hangs.set(false);
+            repair(machine);
+        };
     }
 
     /** Leaves little space now, or none in the middle of an operation that has already checked for space. */

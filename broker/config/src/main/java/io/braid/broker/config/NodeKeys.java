@@ -506,6 +506,7 @@ public final class NodeKeys {
                     ReplicationKeys.FETCH_MAX_BYTES,
                     ReplicationKeys.FETCH_WAIT_MAX_MS,
                     ReplicationKeys.LAG_TIME_MAX_MS,
+                    ReplicationKeys.SLOW_DISK_THRESHOLD_MS,
                     ReplicationKeys.CATCH_UP_BYTES_PER_SECOND,
                     ReplicationKeys.FOLLOWER_THROTTLED_RATE,
                     ReplicationKeys.MOVE_MAX_CONCURRENT,

@@ -61,7 +61,7 @@ public final class QuorumKeys {
             "ms",
             "The time without a heartbeat after which a broker is fenced and leadership of its shards"
                     + " moves to other brokers. Unless you set this key on the controllers, they may fence a broker as soon as"
-+ " its heartbeat is 1,250 ms overdue, if other evidence confirms the failure.");
+                    + " its heartbeat is 1,250 ms overdue, if other evidence confirms the failure.");
     public static final ConfigKey<Integer> SHARDS_PER_POOL = key(
             "shards.per.pool",
             integer(0, 10_000),

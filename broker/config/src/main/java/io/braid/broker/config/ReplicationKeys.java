@@ -31,6 +31,13 @@ public final class ReplicationKeys {
             "ms",
             "The time for which a follower may lag before it is removed from the ISR. A follower whose"
                     + " process has stopped is removed after broker.session.timeout.ms.");
+    public static final ConfigKey<Integer> SLOW_DISK_THRESHOLD_MS = key(
+            "slow.disk.threshold.ms",
+            integer(0, 600_000),
+            "1000",
+            "ms",
+            "The interval and the time limit of a small fsync that probes each directory. A node whose disk is late in five of ten"
+                    + " intervals gives up its leaderships until the disk recovers. The value 0 disables the probes.");
     public static final ConfigKey<Long> CATCH_UP_BYTES_PER_SECOND = key(
                     "replica.catch.up.bytes.per.second",
                     longInteger(MIN_BYTES_PER_SECOND, Long.MAX_VALUE),

@@ -227,6 +227,16 @@ public final class HealthChecks {
                         "log directories that are full or have failed: " + count(readOnly),
                         "free disk space, or replace the failed disk and restart the broker");
             }
+            for (Meter slow : meters.all(Metric.DISK_SLOW)) {
+                if (MeterValues.value(slow) > 0) {
+                    report(
+                            Alert.DISK_SLOW,
+                            broker,
+                            "the disk of " + slow.getId().getTag("directory")
+                                    + " is slow or still recovering, so healthy brokers take over where they can",
+                            "check the disk and its other users, or drain the broker with braid shards drain");
+                }
+            }
             for (Meter meter : meters.all(Metric.DISK_FREE)) {
                 String directory = meter.getId().getTag("directory");
                 double freeBytes = MeterValues.value(meter);

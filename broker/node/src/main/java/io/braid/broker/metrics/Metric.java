@@ -172,6 +172,12 @@ enum Metric {
             "bytes",
             "The free space in a log directory's file system.",
             "directory"),
+    DISK_SLOW(
+            "braid.log.disk.slow",
+            Kind.GAUGE,
+            "flag",
+            "1 from the time that a directory's disk is found to be slow until it has recovered, otherwise 0.",
+            "directory"),
     DISK_SIZE(
             "braid.log.disk.size.bytes",
             Kind.GAUGE,

@@ -52,6 +52,7 @@ public final class NodeGauges {
         HANDSHAKES_WAITING(Metric.HANDSHAKES_WAITING),
         PURGATORY(Metric.PURGATORY),
         DISK_FREE(Metric.DISK_FREE),
+        DISK_SLOW(Metric.DISK_SLOW),
         DISK_SIZE(Metric.DISK_SIZE);
 
         private final Metric metric;

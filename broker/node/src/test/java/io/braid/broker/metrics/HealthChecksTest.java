@@ -122,6 +122,7 @@ class HealthChecksTest {
             case "BraidFetchSessionsRejected" ->
                 meters.counter(Metric.FETCH_SESSIONS_REJECTED, () -> 1, "fetch.session.heap.percent");
             case "BraidLogDirectoryReadOnly" -> new LogMetrics(meters).onWritable(Path.of("d"), false, 0);
+            case "BraidDiskSlow" -> meters.gauge(Metric.DISK_SLOW, () -> 1, "d");
             case "BraidDiskLow" -> use(Metric.DISK_FREE, 9, Metric.DISK_SIZE, "d");
             case "BraidDiskFillsUp" -> {
                 meters.gauge(Metric.DISK_FREE, () -> 390 - 2 * minute, "d");

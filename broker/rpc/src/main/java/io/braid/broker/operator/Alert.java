@@ -22,6 +22,7 @@ public enum Alert {
     DISK_FILLS_UP("BraidDiskFillsUp", false),
     LOG_DAMAGED("BraidLogDamaged", true),
     UNSYNCED_TAIL_LOST("BraidUnsyncedTailLost", false),
+    DISK_SLOW("BraidDiskSlow", false),
     FSYNC_SLOW("BraidFsyncSlow", false),
     DEAD_BYTES("BraidDeadBytes", false),
     COLLECTS_GARBAGE("BraidCollectsGarbage", false),

@@ -24,6 +24,9 @@ final class LeaderState {
     private ShardAssignment assignment;
     private long proposeNotBeforeMs;
 
+    /** The highest min.insync.replicas that a write in this epoch has required, or 0. A shard does not know its topics' settings. */
+    private int requiredInSync;
+
     /**
      * Starts a leader epoch.
      *
@@ -53,6 +56,7 @@ final class LeaderState {
 
     /** Returns whether the ISR satisfies min.insync.replicas, which is capped at the number of replicas. */
     boolean hasEnoughInSync(int minInSyncReplicas) {
+        requiredInSync = Math.max(requiredInSync, minInSyncReplicas);
         return inSyncCount() >= Math.min(minInSyncReplicas, assignment.settledReplicas());
     }
 
@@ -195,7 +199,23 @@ final class LeaderState {
                 wanted.add(new Command.InSyncReplica(replica.brokerId(), replica.brokerEpoch()));
             }
         }
+        removeDemoted(wanted);
         return wanted;
+    }
+
+    /** Omits demoted followers that no write needs. A shard with three replicas keeps two, and an idle shard keeps its members. */
+    private void removeDemoted(List<Command.InSyncReplica> wanted) {
+        if (assignment.replica(config.brokerId()).orElseThrow().demoted()) {
+            return;
+        }
+        int needed = Math.max(requiredInSync, Math.min(2, assignment.settledReplicas() - 1));
+        for (ShardAssignment.Replica replica : assignment.replicas()) {
+            if (replica.demoted()
+                    && wanted.size() > needed
+                    && (requiredInSync > 0 || !inSync.committed().contains(replica.brokerId()))) {
+                wanted.removeIf(member -> member.brokerId() == replica.brokerId());
+            }
+        }
     }
 
     private boolean mayJoin(FollowerProgress progress, ShardAssignment.Replica replica, long commitLsn, long nowMs) {

@@ -50,8 +50,13 @@ public record ShardAssignment(
      *
      * @param brokerEpoch its current incarnation, or -1 if it is not registered
      * @param unfenced whether it is eligible for the ISR
+     * @param demoted whether its disk is slow, so that it belongs in the ISR only if writes need it
      */
-    public record Replica(int brokerId, long brokerEpoch, boolean unfenced) {}
+    public record Replica(int brokerId, long brokerEpoch, boolean unfenced, boolean demoted) {
+        public Replica(int brokerId, long brokerEpoch, boolean unfenced) {
+            this(brokerId, brokerEpoch, unfenced, false);
+        }
+    }
 
     public static ShardAssignment of(ClusterImage image, ShardImage shard) {
         return new ShardAssignment(
@@ -103,6 +108,7 @@ public record ShardAssignment(
         return new Replica(
                 brokerId,
                 broker.map(BrokerImage::epoch).orElse(-1L),
-                broker.map(b -> !b.fenced()).orElse(false));
+                broker.map(b -> !b.fenced()).orElse(false),
+                broker.map(BrokerImage::demoted).orElse(false));
     }
 }

@@ -1,0 +1,49 @@
+package io.braid.controller;
+
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Moves leadership away from a broker with a slow disk. The new leaders then shrink the ISRs. Pure. */
+public final class Demotion {
+    private Demotion() {}
+
+    /** Returns whether the broker leads a shard that a healthy replica could lead. */
+    public static boolean movesLeaders(ClusterImage image, int brokerId) {
+        return !elections(image, brokerId).isEmpty();
+    }
+
+    static Decision decide(Command.DemoteBroker command, ClusterImage image) {
+        Optional<Decision> stale = BrokerDecisions.checkEpoch(image, command.brokerId(), command.brokerEpoch());
+        if (stale.isPresent()) {
+            return stale.get();
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        if (image.broker(command.brokerId()).orElseThrow().demoted() != command.demoted()) {
+            records.add(new MetadataRecord.BrokerDemoted(command.brokerId(), command.demoted()));
+        }
+        if (command.demoted()) {
+            records.addAll(elections(image, command.brokerId()));
+        }
+        return new Decision(records, CommandResult.done(0));
+    }
+
+    private static List<MetadataRecord> elections(ClusterImage image, int brokerId) {
+        Elections healthy = Elections.of(image).without(brokerId);
+        image.brokers().stream().filter(BrokerImage::demoted).forEach(broker -> healthy.without(broker.id()));
+        List<MetadataRecord> records = new ArrayList<>();
+        for (ShardImage shard : image.shards()) {
+            if (shard.leader() == brokerId) {
+                Elections.Elected next = healthy.electCleanly(shard, shard.isr());
+                if (next.found()) {
+                    records.add(new MetadataRecord.ShardChanged(shard.with(shard.isr(), next.leader())));
+                }
+            }
+        }
+        return records;
+    }
+}
