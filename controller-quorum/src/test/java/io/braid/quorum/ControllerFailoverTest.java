@@ -60,6 +60,7 @@ class ControllerFailoverTest {
                 BrokerSession session = BrokerSession.start(
                         NodeRuntime.SYSTEM,
                         config,
+                        TestClusters.storage(directory),
                         quorum.configured().stream()
                                 .<ControllerChannel>map(
                                         controller -> new Silenceable(quorum.channel(controller), silent))

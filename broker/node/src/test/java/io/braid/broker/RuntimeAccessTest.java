@@ -21,7 +21,7 @@ class RuntimeAccessTest {
             // The runtime itself, and the page cache of the operating system.
             "NodeRuntime|SystemRuntime|EventLoops|FileMapping",
             // Ratis, behind RaftMember.
-            "LeaderLoss|LogWriterWakeup|MemberWatch|NewVoterUnblocker|RepeatingGrpc|SilentVoters|SnapshotStorage",
+            "LeaderLoss|SilentLeader|Succession|LogWriterWakeup|MemberWatch|NewVoterUnblocker|RepeatingGrpc|SilentVoters|SnapshotStorage",
             // The implementations of ObjectStore.
             "S3Requests|DeadlineHttpClient|DirectoryStore|MemoryStore",
             // Certificates, which the TLS library checks against the real clock.

@@ -40,7 +40,9 @@ final class ReplicaSelector {
         return shard.get().isr().stream()
                 .filter(id -> id != brokerId && isIn(image, id, rack))
                 .filter(id -> image.broker(id)
-                        .filter(b -> !b.fenced() && b.endpoint(listener).isPresent())
+                        .filter(b -> !b.fenced()
+                                && !b.demoted()
+                                && b.endpoint(listener).isPresent())
                         .isPresent())
                 .findFirst()
                 .orElse(LEADER);
