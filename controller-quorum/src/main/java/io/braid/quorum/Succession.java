@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ final class Succession {
     private final long term;
     private final Set<RaftPeerId> responsive = new HashSet<>();
     private final Set<RaftPeerId> confirming = new HashSet<>();
+    private final Set<RaftPeerId> reconnected = ConcurrentHashMap.newKeySet();
 
     Succession(RaftServer.Division division, RaftPeerId leader, long term) {
         this.division = division;
@@ -132,8 +134,11 @@ final class Succession {
         return responses;
     }
 
-    /** Skips the backoff that gRPC applies to a voter that was down earlier. */
+    /** Skips the backoff that gRPC applies to a voter that was down earlier, but only once, because it drops votes in flight. */
     private Optional<RequestVoteReplyProto> reconnectAndRetry(RaftPeerId voter, TermIndex end) {
+        if (!reconnected.add(voter)) {
+            return Optional.empty();
+        }
         SilentVoters.renew(server, voter);
         return preVote(server, voter, end);
     }
