@@ -14,8 +14,7 @@ record ClassEmitter(Types types, Declaration type, JavaSource out) {
             case ENUM -> enumClass();
             case CUSTOM -> throw new IllegalStateException("custom types are hand-written");
         }
-        type.javaMembers.forEach(
-                member -> out.member(member.comments(), member.text().split("\n", -1)));
+        type.javaMembers.forEach(out::copy);
         type.nested.stream().filter(nested -> !nested.external).forEach(nested -> new ClassEmitter(types, nested, out)
                 .emit());
         out.add("}");

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /** One generated file. It indents its lines by their braces, and imports the classes that they name. */
 final class JavaSource {
     private static final List<String> IMPLICIT_IMPORTS = List.of(
+            "io.braid.protocol.Api",
+            "io.braid.protocol.ApiCatalog",
             "io.braid.protocol.message.ByteReader",
             "io.braid.protocol.message.ByteWriter",
             "io.braid.protocol.message.MalformedException",
@@ -59,6 +61,10 @@ final class JavaSource {
             add(" */");
         }
         add(lines);
+    }
+
+    void copy(Line javaMember) {
+        member(javaMember.comments(), javaMember.text().split("\n", -1));
     }
 
     void override(String... lines) {

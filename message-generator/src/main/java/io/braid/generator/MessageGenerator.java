@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Turns the schemas of one module into Java sources. */
@@ -42,7 +45,7 @@ public final class MessageGenerator {
 
     private static List<JavaSource> sources(List<Schema> schemas) {
         Types types = new Types(schemas);
-        List<JavaSource> sources = new ArrayList<>();
+        List<JavaSource> sources = catalogs(schemas);
         for (Schema schema : schemas) {
             for (Declaration type : schema.declarations()) {
                 if (!type.external) {
@@ -57,6 +60,24 @@ public final class MessageGenerator {
                 sources.add(source);
             }
         }
+        return sources;
+    }
+
+    private static List<JavaSource> catalogs(List<Schema> schemas) {
+        Map<String, List<Catalog.Api>> apis = schemas.stream()
+                .flatMap(schema -> schema.apis().stream())
+                .collect(Collectors.groupingBy(Catalog.Api::catalog));
+        List<JavaSource> sources = new ArrayList<>();
+        for (Schema schema : schemas) {
+            for (Catalog catalog : schema.catalogs()) {
+                JavaSource source = new JavaSource(schema, catalog.name());
+                catalog.emit(Objects.requireNonNullElse(apis.remove(catalog.name()), List.of()), source);
+                sources.add(source);
+            }
+        }
+        apis.forEach((catalog, orphans) -> {
+            throw orphans.get(0).line().error("unknown catalog " + catalog + "; declare it in this module");
+        });
         return sources;
     }
 

@@ -4,7 +4,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** One schema file. The parser fills its lists. */
-record Schema(String file, String javaPackage, List<String> imports, List<Declaration> declarations) {
+record Schema(
+        String file,
+        String javaPackage,
+        List<String> imports,
+        List<Declaration> declarations,
+        List<Catalog> catalogs,
+        List<Catalog.Api> apis) {
     static final String SUFFIX = ".schema";
 
     /** Returns the name of the class that encodes and decodes the {@link #fieldTypes}. */

@@ -31,6 +31,9 @@ final class SchemaParser {
     private static final String FIELD =
             "(?<modifiers>(?:(?:tagged|local|shared|hidden) )*)(?<type>[\\w.]+(?:<.+?>)?) (?<name>[a-z]\\w*)" + INITIAL;
     private static final String CREATOR = "(?<style>new|static|copy)(?: (?<name>\\w+))?\\((?<arguments>.*)\\)";
+    private static final String API =
+            "(?<unordered>unordered )?api (?<catalog>\\w+)\\.(?<constant>\\w+) = (?<key>[\\w.]+)"
+                    + "(?: as (?<name>\\w+))?(?:: (?<request>\\S+), (?<response>\\S+))?";
     private static final Pattern COMMENT = Pattern.compile("(?:^| +)//(?: |$)");
 
     private final String file;
@@ -49,10 +52,15 @@ final class SchemaParser {
         if (!advance() || !matches("package ([\\w.]+)")) {
             throw line.error("a schema must start with its package");
         }
-        Schema schema = new Schema(file, match.group(1), new ArrayList<>(), new ArrayList<>());
+        Schema schema = new Schema(
+                file, match.group(1), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         while (advance()) {
             if (matches("import ([\\w.]+)")) {
                 schema.imports().add(match.group(1));
+            } else if (matches("catalog " + NAME + BODY)) {
+                schema.catalogs().add(catalog());
+            } else if (matches(API)) {
+                schema.apis().add(api());
             } else {
                 schema.declarations().add(declaration(schema, Optional.empty()));
             }
@@ -60,18 +68,48 @@ final class SchemaParser {
         return schema;
     }
 
-    private Declaration declaration(Schema schema, Optional<Declaration> outer) {
-        Declaration type = header(schema, outer);
-        if (line.text().endsWith("{")) {
-            for (advanceWithin(type.line); !line.text().equals("}"); advanceWithin(type.line)) {
-                switch (type.kind) {
-                    case MESSAGE -> messageMember(type);
-                    case RECORD -> member(type);
-                    case ENUM -> constant(type);
-                    case CUSTOM -> customCode(type);
-                }
+    private Catalog catalog() {
+        Catalog catalog = new Catalog(line, match.group("name"), new ArrayList<>());
+        body(() -> catalog.javaMembers().add(javaMember()));
+        return catalog;
+    }
+
+    private Catalog.Api api() {
+        String name = group("name")
+                .orElse(split("constant", "_").stream()
+                        .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining()));
+        return new Catalog.Api(
+                line,
+                match.group("catalog"),
+                match.group("constant"),
+                match.group("key"),
+                name,
+                group("request").orElse(name + "Request"),
+                group("response").orElse(name + "Response"),
+                group("unordered").isPresent());
+    }
+
+    /** Parses each statement of the block that the current line opens, if it opens one. */
+    private void body(Runnable statement) {
+        Line start = line;
+        if (start.text().endsWith("{")) {
+            for (advanceWithin(start); !line.text().equals("}"); advanceWithin(start)) {
+                statement.run();
             }
         }
+    }
+
+    private Declaration declaration(Schema schema, Optional<Declaration> outer) {
+        Declaration type = header(schema, outer);
+        body(() -> {
+            switch (type.kind) {
+                case MESSAGE -> messageMember(type);
+                case RECORD -> member(type);
+                case ENUM -> constant(type);
+                case CUSTOM -> customCode(type);
+            }
+        });
         return type;
     }
 

@@ -33,6 +33,7 @@ class MessageGeneratorTest {
                 "record A {;tagged varint x;}|3: only a concrete message can have tagged fields",
                 "enum A as int8 {;X;}|3: expected a constant with its code",
                 "custom B;message A {;B b;}|4: B has no default value",
+                "api Apis.PING = 1|2: unknown catalog Apis",
                 "struct A {}|2: expected a message, record, enum or custom type"
             })
     void anErrorNamesItsLine(String lines, String error) {
@@ -59,6 +60,18 @@ class MessageGeneratorTest {
         assertThat(source("A"))
                 .content()
                 .containsIgnoringWhitespaces("if (in.remaining() > 0) { this.second = in.readVarint(); }");
+    }
+
+    @Test
+    void aCatalogRegistersItsApis() throws IOException {
+        generate("catalog Apis {};api Apis.LIST_ALL = 1;unordered api Apis.END = 2 as Stop: Ask, Reply(key)");
+
+        assertThat(source("Apis"))
+                .content()
+                .contains(
+                        "short LIST_ALL = 1;",
+                        "vendor(LIST_ALL, \"ListAll\", ListAllRequest::new, ListAllResponse::new)",
+                        "vendorInAnyOrder(END, \"Stop\", Ask::new, () -> new Reply(END))");
     }
 
     private void generate(String lines) throws IOException {

@@ -28,6 +28,7 @@ import io.braid.controller.RequestId;
 import io.braid.controller.balance.BalancerStatus;
 import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
+import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.network.ReconnectingLink;
@@ -62,6 +63,13 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /** A client for the operator API of brokers. Confined to one thread; methods block. */
 public final class OperatorClient implements AutoCloseable {
+    /** The operator APIs, and the Kafka APIs that authenticate and check the quorum. */
+    private static final ApiCatalog APIS = OperatorApis.addTo(ApiCatalog.builder())
+            .kafka(ApiKeys.SASL_HANDSHAKE)
+            .kafka(ApiKeys.SASL_AUTHENTICATE)
+            .kafka(ApiKeys.DESCRIBE_QUORUM)
+            .build();
+
     private static final short VERSION = 0;
 
     /** The first version of DescribeQuorum that has the time of each voter's last response. */
@@ -118,7 +126,7 @@ public final class OperatorClient implements AutoCloseable {
 
     private CompletableFuture<ProtocolClient> connect(String host, int port) {
         ConnectOptions options = new ConnectOptions("braid-cli", timeout, security.tls(), security.verifiesHostname());
-        return ProtocolClient.connect(host, port, OperatorApis.WITH_LOGIN, group, options)
+        return ProtocolClient.connect(host, port, APIS, group, options)
                 .thenCompose(client -> logIn(client, host, port));
     }
 

@@ -16,6 +16,15 @@ import org.apache.kafka.common.protocol.MessageUtil;
  * @param version the version in which its messages are embedded in page messages; it must never change
  */
 record KafkaList(ApiKeys api, short version) {
+    /** Returns the unpaged Kafka API that a key wraps. */
+    static KafkaList of(short pagedKey) {
+        return switch (pagedKey) {
+            case PageApis.TRANSACTIONS -> new KafkaList(ApiKeys.LIST_TRANSACTIONS, (short) 2);
+            case PageApis.ACLS -> new KafkaList(ApiKeys.DESCRIBE_ACLS, (short) 3);
+            case PageApis.QUOTAS -> new KafkaList(ApiKeys.DESCRIBE_CLIENT_QUOTAS, (short) 1);
+            default -> throw new IllegalArgumentException("API " + pagedKey + " wraps no Kafka API");
+        };
+    }
 
     void write(ByteWriter out, ApiMessage message) {
         ByteBuffer bytes = MessageUtil.toByteBufferAccessor(message, version).buffer();

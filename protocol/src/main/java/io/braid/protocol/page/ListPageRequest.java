@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.VendorMessage;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Wraps a Kafka list request to get one page of its response. {@link PageApis#kafkaOf} determines the Kafka API. */
+/** Wraps a Kafka list request to get one page of its response. {@link KafkaList#of} determines the Kafka API. */
 public final class ListPageRequest extends VendorMessage {
     private final KafkaList list;
     private String after = "";
@@ -18,7 +18,7 @@ public final class ListPageRequest extends VendorMessage {
      */
     public ListPageRequest(short apiKey) {
         super(apiKey);
-        this.list = PageApis.kafkaOf(apiKey);
+        this.list = KafkaList.of(apiKey);
         this.request = list.api().messageType.newRequest();
     }
 

@@ -18,7 +18,7 @@ public final class ListPageResponse extends PageResponse {
 
     public ListPageResponse(short apiKey, Errors error) {
         super(apiKey, error);
-        this.list = PageApis.kafkaOf(apiKey);
+        this.list = KafkaList.of(apiKey);
         this.response = list.api().messageType.newResponse();
     }
 

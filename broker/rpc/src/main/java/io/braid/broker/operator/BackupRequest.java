@@ -13,6 +13,10 @@ public final class BackupRequest extends VendorMessage {
     private String hold = "";
     private long untilMs;
 
+    BackupRequest(short apiKey) {
+        this(apiKey, "");
+    }
+
     public BackupRequest(short apiKey, String pointId) {
         super(apiKey);
         this.pointId = pointId;
