@@ -80,6 +80,17 @@ public final class ConfigKey<T> {
         return new ConfigKey<>(name, type, key.defaultText(), unit, doc, change, key.name(), ignored);
     }
 
+    /** Returns the topic or group key that overrides this broker key, and has its type and unit. */
+    ConfigKey<T> overriddenBy(String other, String otherDoc) {
+        return key(other, type, defaultText, unit, otherDoc).defaultFrom(this);
+    }
+
+    /** Returns a copy whose description adds that Kafka has another default. */
+    ConfigKey<T> withKafkaDefault(int value) {
+        String extended = doc + " Kafka's default is " + value + ".";
+        return new ConfigKey<>(name, type, defaultText, unit, extended, change, brokerKey, ignored);
+    }
+
     /** Returns a copy that is accepted for compatibility but has no effect, for the given reason. */
     ConfigKey<T> ignored(String reason) {
         return new ConfigKey<>(name, type, defaultText, unit, doc, change, brokerKey, reason);

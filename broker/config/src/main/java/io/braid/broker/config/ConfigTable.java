@@ -17,12 +17,7 @@ import java.util.TreeMap;
 public final class ConfigTable {
 
     /** The keys under one heading of the reference page. */
-    record Section(String title, String text, List<ConfigKey<?>> keys) {
-        /** Returns whether the keys have no description other than the reason why they have no effect. */
-        boolean isUnused() {
-            return keys.stream().allMatch(key -> key.doc().isEmpty());
-        }
-    }
+    record Section(String title, String text, List<ConfigKey<?>> keys) {}
 
     /** A prefix of Kafka keys that the node does not support and cannot safely ignore. */
     record UnsupportedPrefix(String prefix, String why) {}

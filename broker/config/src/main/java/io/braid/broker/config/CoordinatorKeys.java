@@ -56,42 +56,6 @@ public final class CoordinatorKeys {
                     "The minimum time between two assignments in a group that uses the consumer protocol. Changes"
                             + " during this time are included in the next assignment. A group can override the value.")
             .atRunTime();
-    public static final ConfigKey<Integer> CONSUMER_MIN_SESSION_TIMEOUT_MS = key(
-            "group.consumer.min.session.timeout.ms",
-            integer(1, Integer.MAX_VALUE),
-            "45000",
-            "ms",
-            "The minimum value to which a group can set consumer.session.timeout.ms.");
-    public static final ConfigKey<Integer> CONSUMER_MAX_SESSION_TIMEOUT_MS = key(
-            "group.consumer.max.session.timeout.ms",
-            integer(1, Integer.MAX_VALUE),
-            "60000",
-            "ms",
-            "The maximum value to which a group can set consumer.session.timeout.ms.");
-    public static final ConfigKey<Integer> CONSUMER_MIN_HEARTBEAT_INTERVAL_MS = key(
-            "group.consumer.min.heartbeat.interval.ms",
-            integer(1, Integer.MAX_VALUE),
-            "5000",
-            "ms",
-            "The minimum value to which a group can set consumer.heartbeat.interval.ms.");
-    public static final ConfigKey<Integer> CONSUMER_MAX_HEARTBEAT_INTERVAL_MS = key(
-            "group.consumer.max.heartbeat.interval.ms",
-            integer(1, Integer.MAX_VALUE),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set consumer.heartbeat.interval.ms.");
-    public static final ConfigKey<Integer> CONSUMER_MIN_ASSIGNMENT_INTERVAL_MS = key(
-            "group.consumer.min.assignment.interval.ms",
-            integer(0, Integer.MAX_VALUE),
-            "0",
-            "ms",
-            "The minimum value to which a group can set consumer.assignment.interval.ms.");
-    public static final ConfigKey<Integer> CONSUMER_MAX_ASSIGNMENT_INTERVAL_MS = key(
-            "group.consumer.max.assignment.interval.ms",
-            integer(0, Integer.MAX_VALUE),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set consumer.assignment.interval.ms.");
     public static final ConfigKey<Integer> CONSUMER_MAX_SIZE = key(
             "group.consumer.max.size",
             integer(1, Integer.MAX_VALUE),

@@ -19,27 +19,15 @@ public final class QueueKeys {
     /** Reaches back before any timestamp, without overflowing when it is converted to milliseconds. */
     private static final Duration MAX_START_AGE = Duration.ofDays(365_000);
 
-    public static final ConfigKey<Integer> SESSION_TIMEOUT_MS = key(
-                    "share.session.timeout.ms",
-                    integer(1, Integer.MAX_VALUE),
-                    "45000",
-                    "ms",
-                    "The time without a heartbeat after which a member is removed from the group. The value must be within the broker's limits.")
-            .defaultFrom(ShareGroupKeys.SESSION_TIMEOUT_MS);
-    public static final ConfigKey<Integer> HEARTBEAT_INTERVAL_MS = key(
-                    "share.heartbeat.interval.ms",
-                    integer(1, Integer.MAX_VALUE),
-                    "5000",
-                    "ms",
-                    "The heartbeat interval of the group's members, capped at half the session timeout. The value must be within the broker's limits.")
-            .defaultFrom(ShareGroupKeys.HEARTBEAT_INTERVAL_MS);
-    public static final ConfigKey<Integer> ASSIGNMENT_INTERVAL_MS = key(
-                    "share.assignment.interval.ms",
-                    integer(0, Integer.MAX_VALUE),
-                    "1000",
-                    "ms",
-                    "The minimum time between two assignments. The value must be within the broker's limits.")
-            .defaultFrom(ShareGroupKeys.ASSIGNMENT_INTERVAL_MS);
+    public static final ConfigKey<Integer> SESSION_TIMEOUT_MS = ShareGroupKeys.SESSION_TIMEOUT_MS.overriddenBy(
+            "share.session.timeout.ms",
+            "The time without a heartbeat after which a member is removed from the group. The value must be within the broker's limits.");
+    public static final ConfigKey<Integer> HEARTBEAT_INTERVAL_MS = ShareGroupKeys.HEARTBEAT_INTERVAL_MS.overriddenBy(
+            "share.heartbeat.interval.ms",
+            "The heartbeat interval of the group's members, capped at half the session timeout. The value must be within the broker's limits.");
+    public static final ConfigKey<Integer> ASSIGNMENT_INTERVAL_MS = ShareGroupKeys.ASSIGNMENT_INTERVAL_MS.overriddenBy(
+            "share.assignment.interval.ms",
+            "The minimum time between two assignments. The value must be within the broker's limits.");
     public static final ConfigKey<Integer> RECORD_LOCK_DURATION_MS = key(
                     "share.record.lock.duration.ms",
                     integer(1000, Integer.MAX_VALUE),
@@ -54,13 +42,10 @@ public final class QueueKeys {
                     "deliveries",
                     "The maximum number of delivery attempts for a record. The value must be within the broker's limits.")
             .defaultFrom(ShareGroupKeys.DELIVERY_COUNT_LIMIT);
-    public static final ConfigKey<Integer> PARTITION_MAX_RECORD_LOCKS = key(
+    public static final ConfigKey<Integer> PARTITION_MAX_RECORD_LOCKS =
+            ShareGroupKeys.PARTITION_MAX_RECORD_LOCKS.overriddenBy(
                     "share.partition.max.record.locks",
-                    integer(100, 10_000),
-                    "2000",
-                    "records",
-                    "The maximum number of records per partition that members can lock at the same time. The value must be within the broker's limits.")
-            .defaultFrom(ShareGroupKeys.PARTITION_MAX_RECORD_LOCKS);
+                    "The maximum number of records per partition that members can lock at the same time. The value must be within the broker's limits.");
     public static final ConfigKey<Integer> TENANT_MAX_RECORD_LOCKS = key(
             "share.tenant.max.record.locks",
             integer(0, 10_000),

@@ -5,30 +5,16 @@ import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The keys of a prefix rule: all topic keys, plus the keys that control topic creation and deletion. */
 public final class RuleKeys {
-    public static final ConfigKey<Boolean> AUTO_CREATE = key(
-                    "auto.create.topics.enable",
-                    TopicDefaultKeys.AUTO_CREATE_TOPICS.type(),
-                    "",
-                    "",
-                    "Whether a request for a topic that does not exist creates it, if the client allows automatic"
-                            + " creation.")
-            .defaultFrom(TopicDefaultKeys.AUTO_CREATE_TOPICS);
+    public static final ConfigKey<Boolean> AUTO_CREATE = TopicDefaultKeys.AUTO_CREATE_TOPICS.overriddenBy(
+            "auto.create.topics.enable",
+            "Whether a request for a topic that does not exist creates it, if the client allows automatic"
+                    + " creation.");
 
-    public static final ConfigKey<Integer> PARTITIONS = key(
-                    "num.partitions",
-                    TopicDefaultKeys.NUM_PARTITIONS.type(),
-                    "",
-                    "partitions",
-                    "The number of partitions for a topic that is created without a partition count.")
-            .defaultFrom(TopicDefaultKeys.NUM_PARTITIONS);
+    public static final ConfigKey<Integer> PARTITIONS = TopicDefaultKeys.NUM_PARTITIONS.overriddenBy(
+            "num.partitions", "The number of partitions for a topic that is created without a partition count.");
 
-    public static final ConfigKey<Integer> REPLICAS = key(
-                    "default.replication.factor",
-                    TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.type(),
-                    "",
-                    "replicas",
-                    "The replication factor for a topic that is created without one.")
-            .defaultFrom(TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR);
+    public static final ConfigKey<Integer> REPLICAS = TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR.overriddenBy(
+            "default.replication.factor", "The replication factor for a topic that is created without one.");
 
     public static final ConfigKey<Long> EMPTY_RETENTION_MS = key(
             "empty.topic.retention.ms",

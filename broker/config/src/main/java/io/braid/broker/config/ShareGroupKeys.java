@@ -6,6 +6,8 @@ import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.text;
 
+import java.util.List;
+
 /** The node keys for share groups (KIP-932) and their dead-letter topics (KIP-1191). They have Kafka's names. */
 public final class ShareGroupKeys {
 
@@ -52,78 +54,6 @@ public final class ShareGroupKeys {
             "2000",
             "records",
             "The maximum number of records per partition that members can lock at the same time.");
-    static final ConfigKey<Integer> MIN_SESSION_TIMEOUT_MS = key(
-            "group.share.min.session.timeout.ms",
-            atLeast(1),
-            "45000",
-            "ms",
-            "The minimum value to which a group can set share.session.timeout.ms.");
-    static final ConfigKey<Integer> MAX_SESSION_TIMEOUT_MS = key(
-            "group.share.max.session.timeout.ms",
-            atLeast(1),
-            "60000",
-            "ms",
-            "The maximum value to which a group can set share.session.timeout.ms.");
-    static final ConfigKey<Integer> MIN_HEARTBEAT_INTERVAL_MS = key(
-            "group.share.min.heartbeat.interval.ms",
-            atLeast(1),
-            "5000",
-            "ms",
-            "The minimum value to which a group can set share.heartbeat.interval.ms.");
-    static final ConfigKey<Integer> MAX_HEARTBEAT_INTERVAL_MS = key(
-            "group.share.max.heartbeat.interval.ms",
-            atLeast(1),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set share.heartbeat.interval.ms.");
-    static final ConfigKey<Integer> MIN_ASSIGNMENT_INTERVAL_MS = key(
-            "group.share.min.assignment.interval.ms",
-            atLeast(0),
-            "0",
-            "ms",
-            "The minimum value to which a group can set share.assignment.interval.ms.");
-    static final ConfigKey<Integer> MAX_ASSIGNMENT_INTERVAL_MS = key(
-            "group.share.max.assignment.interval.ms",
-            atLeast(0),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set share.assignment.interval.ms.");
-    static final ConfigKey<Integer> MIN_DELIVERY_COUNT_LIMIT = key(
-            "group.share.min.delivery.count.limit",
-            atLeast(1),
-            "2",
-            "deliveries",
-            "The minimum value to which a group can set share.delivery.count.limit.");
-    static final ConfigKey<Integer> MAX_DELIVERY_COUNT_LIMIT = key(
-            "group.share.max.delivery.count.limit",
-            atLeast(1),
-            "10",
-            "deliveries",
-            "The maximum value to which a group can set share.delivery.count.limit.");
-    static final ConfigKey<Integer> MIN_RECORD_LOCK_DURATION_MS = key(
-            "group.share.min.record.lock.duration.ms",
-            atLeast(1),
-            "1000",
-            "ms",
-            "The minimum value to which a group can set share.record.lock.duration.ms. Kafka's default is 15000.");
-    static final ConfigKey<Integer> MAX_RECORD_LOCK_DURATION_MS = key(
-            "group.share.max.record.lock.duration.ms",
-            atLeast(1),
-            "3600000",
-            "ms",
-            "The maximum value to which a group can set share.record.lock.duration.ms. Kafka's default is 60000.");
-    static final ConfigKey<Integer> MIN_PARTITION_MAX_RECORD_LOCKS = key(
-            "group.share.min.partition.max.record.locks",
-            atLeast(1),
-            "100",
-            "records",
-            "The minimum value to which a group can set share.partition.max.record.locks.");
-    static final ConfigKey<Integer> MAX_PARTITION_MAX_RECORD_LOCKS = key(
-            "group.share.max.partition.max.record.locks",
-            atLeast(1),
-            "4000",
-            "records",
-            "The maximum value to which a group can set share.partition.max.record.locks.");
     public static final ConfigKey<Integer> MAX_SHARE_SESSIONS = key(
             "group.share.max.share.sessions",
             atLeast(1),
@@ -147,30 +77,17 @@ public final class ShareGroupKeys {
 
     private ShareGroupKeys() {}
 
-    static ConfigKey<?>[] all() {
-        return new ConfigKey<?>[] {
-            SESSION_TIMEOUT_MS,
-            MIN_SESSION_TIMEOUT_MS,
-            MAX_SESSION_TIMEOUT_MS,
-            HEARTBEAT_INTERVAL_MS,
-            MIN_HEARTBEAT_INTERVAL_MS,
-            MAX_HEARTBEAT_INTERVAL_MS,
-            ASSIGNMENT_INTERVAL_MS,
-            MIN_ASSIGNMENT_INTERVAL_MS,
-            MAX_ASSIGNMENT_INTERVAL_MS,
-            MAX_SIZE,
-            DELIVERY_COUNT_LIMIT,
-            MIN_DELIVERY_COUNT_LIMIT,
-            MAX_DELIVERY_COUNT_LIMIT,
-            RECORD_LOCK_DURATION_MS,
-            MIN_RECORD_LOCK_DURATION_MS,
-            MAX_RECORD_LOCK_DURATION_MS,
-            PARTITION_MAX_RECORD_LOCKS,
-            MIN_PARTITION_MAX_RECORD_LOCKS,
-            MAX_PARTITION_MAX_RECORD_LOCKS,
-            MAX_SHARE_SESSIONS,
-            DEAD_LETTER_PREFIX,
-            DEAD_LETTER_AUTO_CREATE
-        };
+    static List<ConfigKey<?>> all() {
+        return GroupBounds.interleave(
+                SESSION_TIMEOUT_MS,
+                HEARTBEAT_INTERVAL_MS,
+                ASSIGNMENT_INTERVAL_MS,
+                MAX_SIZE,
+                DELIVERY_COUNT_LIMIT,
+                RECORD_LOCK_DURATION_MS,
+                PARTITION_MAX_RECORD_LOCKS,
+                MAX_SHARE_SESSIONS,
+                DEAD_LETTER_PREFIX,
+                DEAD_LETTER_AUTO_CREATE);
     }
 }

@@ -3,6 +3,8 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.integer;
 
+import java.util.List;
+
 /** The node keys for streams groups (KIP-1071). They have Kafka's names and defaults. */
 public final class StreamsGroupKeys {
     public static final ConfigKey<Integer> SESSION_TIMEOUT_MS = key(
@@ -11,36 +13,12 @@ public final class StreamsGroupKeys {
             "45000",
             "ms",
             "The time without a heartbeat after which a member is removed from a streams group. A group can override the value.");
-    public static final ConfigKey<Integer> MIN_SESSION_TIMEOUT_MS = key(
-            "group.streams.min.session.timeout.ms",
-            integer(1, Integer.MAX_VALUE),
-            "45000",
-            "ms",
-            "The minimum value to which a group can set streams.session.timeout.ms.");
-    public static final ConfigKey<Integer> MAX_SESSION_TIMEOUT_MS = key(
-            "group.streams.max.session.timeout.ms",
-            integer(1, Integer.MAX_VALUE),
-            "60000",
-            "ms",
-            "The maximum value to which a group can set streams.session.timeout.ms.");
     public static final ConfigKey<Integer> HEARTBEAT_INTERVAL_MS = key(
             "group.streams.heartbeat.interval.ms",
             integer(1, Integer.MAX_VALUE),
             "5000",
             "ms",
             "The heartbeat interval for members of a streams group. A group can override the value.");
-    public static final ConfigKey<Integer> MIN_HEARTBEAT_INTERVAL_MS = key(
-            "group.streams.min.heartbeat.interval.ms",
-            integer(1, Integer.MAX_VALUE),
-            "5000",
-            "ms",
-            "The minimum value to which a group can set streams.heartbeat.interval.ms.");
-    public static final ConfigKey<Integer> MAX_HEARTBEAT_INTERVAL_MS = key(
-            "group.streams.max.heartbeat.interval.ms",
-            integer(1, Integer.MAX_VALUE),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set streams.heartbeat.interval.ms.");
     public static final ConfigKey<Integer> ASSIGNMENT_INTERVAL_MS = key(
                     "group.streams.assignment.interval.ms",
                     integer(0, Integer.MAX_VALUE),
@@ -48,18 +26,6 @@ public final class StreamsGroupKeys {
                     "ms",
                     "The minimum time between two assignments in a streams group. A group can override the value.")
             .atRunTime();
-    public static final ConfigKey<Integer> MIN_ASSIGNMENT_INTERVAL_MS = key(
-            "group.streams.min.assignment.interval.ms",
-            integer(0, Integer.MAX_VALUE),
-            "0",
-            "ms",
-            "The minimum value to which a group can set streams.assignment.interval.ms.");
-    public static final ConfigKey<Integer> MAX_ASSIGNMENT_INTERVAL_MS = key(
-            "group.streams.max.assignment.interval.ms",
-            integer(0, Integer.MAX_VALUE),
-            "15000",
-            "ms",
-            "The maximum value to which a group can set streams.assignment.interval.ms.");
     public static final ConfigKey<Integer> INITIAL_REBALANCE_DELAY_MS = key(
             "group.streams.initial.rebalance.delay.ms",
             integer(0, Integer.MAX_VALUE),
@@ -87,21 +53,14 @@ public final class StreamsGroupKeys {
 
     private StreamsGroupKeys() {}
 
-    static ConfigKey<?>[] all() {
-        return new ConfigKey<?>[] {
-            SESSION_TIMEOUT_MS,
-            MIN_SESSION_TIMEOUT_MS,
-            MAX_SESSION_TIMEOUT_MS,
-            HEARTBEAT_INTERVAL_MS,
-            MIN_HEARTBEAT_INTERVAL_MS,
-            MAX_HEARTBEAT_INTERVAL_MS,
-            ASSIGNMENT_INTERVAL_MS,
-            MIN_ASSIGNMENT_INTERVAL_MS,
-            MAX_ASSIGNMENT_INTERVAL_MS,
-            INITIAL_REBALANCE_DELAY_MS,
-            NUM_STANDBY_REPLICAS,
-            MAX_STANDBY_REPLICAS,
-            MAX_SIZE
-        };
+    static List<ConfigKey<?>> all() {
+        return GroupBounds.interleave(
+                SESSION_TIMEOUT_MS,
+                HEARTBEAT_INTERVAL_MS,
+                ASSIGNMENT_INTERVAL_MS,
+                INITIAL_REBALANCE_DELAY_MS,
+                NUM_STANDBY_REPLICAS,
+                MAX_STANDBY_REPLICAS,
+                MAX_SIZE);
     }
 }

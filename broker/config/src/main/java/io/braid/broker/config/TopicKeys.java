@@ -2,7 +2,6 @@ package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
-import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
@@ -28,70 +27,42 @@ public final class TopicKeys {
                 return replica;
             });
 
-    public static final ConfigKey<List<String>> CLEANUP = key(
-                    "cleanup.policy",
-                    TopicDefaultKeys.LOG_CLEANUP_POLICY.type(),
-                    "",
-                    "",
-                    "The retention policy of the topic. With `delete`, old records are deleted by age and size."
-                            + " With `compact`, the latest record for each key is retained. An empty list retains all"
-                            + " records.")
-            .defaultFrom(TopicDefaultKeys.LOG_CLEANUP_POLICY);
-    public static final ConfigKey<Long> RETENTION_MS = key(
-                    "retention.ms",
-                    longInteger(-1, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The minimum age at which records are deleted. The value -1 means no time limit. See also"
-                            + " segment.ms.")
-            .defaultFrom(TopicDefaultKeys.LOG_RETENTION_MS);
-    public static final ConfigKey<Long> RETENTION_BYTES = key(
-                    "retention.bytes",
-                    longInteger(Long.MIN_VALUE, Long.MAX_VALUE),
-                    "",
-                    "bytes",
-                    "The partition size above which the oldest records are deleted. A negative value means no"
-                            + " size limit. See also segment.bytes.")
-            .defaultFrom(TopicDefaultKeys.LOG_RETENTION_BYTES);
+    public static final ConfigKey<List<String>> CLEANUP = TopicDefaultKeys.LOG_CLEANUP_POLICY.overriddenBy(
+            "cleanup.policy",
+            "The retention policy of the topic. With `delete`, old records are deleted by age and size."
+                    + " With `compact`, the latest record for each key is retained. An empty list retains all"
+                    + " records.");
+    public static final ConfigKey<Long> RETENTION_MS = TopicDefaultKeys.LOG_RETENTION_MS.overriddenBy(
+            "retention.ms",
+            "The minimum age at which records are deleted. The value -1 means no time limit. See also"
+                    + " segment.ms.");
+    public static final ConfigKey<Long> RETENTION_BYTES = TopicDefaultKeys.LOG_RETENTION_BYTES.overriddenBy(
+            "retention.bytes",
+            "The partition size above which the oldest records are deleted. A negative value means no"
+                    + " size limit. See also segment.bytes.");
     public static final ConfigKey<Boolean> RETENTION_PAUSED = key(
             RetentionPause.TOPIC_KEY,
             bool(),
             "false",
             "",
             "Whether retention and compaction are [paused](../guides/backup.md#retention-after-a-restore). Listed only where it is set.");
-    public static final ConfigKey<Long> DELETE_RETENTION_MS = key(
-                    "delete.retention.ms",
-                    longInteger(0, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The time for which tombstones are retained in a compacted topic.")
-            .defaultFrom(TopicDefaultKeys.LOG_CLEANER_DELETE_RETENTION_MS);
-    public static final ConfigKey<Long> MIN_COMPACTION_LAG_MS = key(
-                    "min.compaction.lag.ms",
-                    longInteger(0, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The minimum time for which a record remains uncompacted.")
-            .defaultFrom(TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS);
-    public static final ConfigKey<Long> MAX_COMPACTION_LAG_MS = key(
-                    "max.compaction.lag.ms",
-                    longInteger(1, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The maximum time for which a record remains ineligible for compaction.")
-            .defaultFrom(TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS);
-    public static final ConfigKey<Double> MIN_CLEANABLE_DIRTY_RATIO = key(
+    public static final ConfigKey<Long> DELETE_RETENTION_MS =
+            TopicDefaultKeys.LOG_CLEANER_DELETE_RETENTION_MS.overriddenBy(
+                    "delete.retention.ms", "The time for which tombstones are retained in a compacted topic.");
+    public static final ConfigKey<Long> MIN_COMPACTION_LAG_MS =
+            TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS.overriddenBy(
+                    "min.compaction.lag.ms", "The minimum time for which a record remains uncompacted.");
+    public static final ConfigKey<Long> MAX_COMPACTION_LAG_MS =
+            TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS.overriddenBy(
+                    "max.compaction.lag.ms", "The maximum time for which a record remains ineligible for compaction.");
+    public static final ConfigKey<Double> MIN_CLEANABLE_DIRTY_RATIO =
+            TopicDefaultKeys.LOG_CLEANER_MIN_CLEANABLE_RATIO.overriddenBy(
                     "min.cleanable.dirty.ratio",
-                    decimal(0, 1),
-                    "",
-                    "",
                     "The fraction of a partition that must be uncompacted before the partition is compacted again."
-                            + " A small partition may be compacted earlier, together with others, to free their segments.")
-            .defaultFrom(TopicDefaultKeys.LOG_CLEANER_MIN_CLEANABLE_RATIO);
+                            + " A small partition may be compacted earlier, together with others, to free their segments.");
 
-    public static final ConfigKey<Integer> MAX_MESSAGE_BYTES = key(
-                    "max.message.bytes", integer(0, Integer.MAX_VALUE), "", "bytes", TopicDefaultKeys.LARGEST_BATCH)
-            .defaultFrom(TopicDefaultKeys.MESSAGE_MAX_BYTES);
+    public static final ConfigKey<Integer> MAX_MESSAGE_BYTES =
+            TopicDefaultKeys.MESSAGE_MAX_BYTES.overriddenBy("max.message.bytes", TopicDefaultKeys.LARGEST_BATCH);
     public static final ConfigKey<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES = key(
             "max.decompressed.message.bytes",
             integer(0, Integer.MAX_VALUE),
@@ -106,46 +77,28 @@ public final class TopicKeys {
                     "",
                     "The minimum number of in-sync replicas required to accept a write with acks=all.")
             .defaultFrom(TopicDefaultKeys.MIN_INSYNC_REPLICAS);
-    public static final ConfigKey<String> COMPRESSION = key(
-                    "compression.type",
-                    oneOf("producer", "uncompressed", "gzip", "lz4", "snappy", "zstd"),
-                    "",
-                    "",
-                    "The compression codec of stored batches. With `producer`, each batch is stored as it was"
-                            + " sent. With any other value, batches that use a different codec are recompressed.")
-            .defaultFrom(TopicDefaultKeys.COMPRESSION_TYPE);
-    public static final ConfigKey<String> TIMESTAMP_TYPE = key(
-                    "message.timestamp.type",
-                    oneOf("CreateTime", "LogAppendTime"),
-                    "",
-                    "",
-                    "The source of record timestamps. CreateTime keeps the producer's timestamps, and"
-                            + " LogAppendTime uses the broker's clock.")
-            .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_TYPE);
-    public static final ConfigKey<Long> TIMESTAMP_BEFORE_MAX_MS = key(
+    public static final ConfigKey<String> COMPRESSION = TopicDefaultKeys.COMPRESSION_TYPE.overriddenBy(
+            "compression.type",
+            "The compression codec of stored batches. With `producer`, each batch is stored as it was"
+                    + " sent. With any other value, batches that use a different codec are recompressed.");
+    public static final ConfigKey<String> TIMESTAMP_TYPE = TopicDefaultKeys.LOG_TIMESTAMP_TYPE.overriddenBy(
+            "message.timestamp.type",
+            "The source of record timestamps. CreateTime keeps the producer's timestamps, and"
+                    + " LogAppendTime uses the broker's clock.");
+    public static final ConfigKey<Long> TIMESTAMP_BEFORE_MAX_MS =
+            TopicDefaultKeys.LOG_TIMESTAMP_BEFORE_MAX_MS.overriddenBy(
                     "message.timestamp.before.max.ms",
-                    longInteger(0, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The maximum amount by which a producer's timestamp can be earlier than the broker's clock.")
-            .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_BEFORE_MAX_MS);
-    public static final ConfigKey<Long> TIMESTAMP_AFTER_MAX_MS = key(
+                    "The maximum amount by which a producer's timestamp can be earlier than the broker's clock.");
+    public static final ConfigKey<Long> TIMESTAMP_AFTER_MAX_MS =
+            TopicDefaultKeys.LOG_TIMESTAMP_AFTER_MAX_MS.overriddenBy(
                     "message.timestamp.after.max.ms",
-                    longInteger(0, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "The maximum amount by which a producer's timestamp can be later than the broker's clock.")
-            .defaultFrom(TopicDefaultKeys.LOG_TIMESTAMP_AFTER_MAX_MS);
+                    "The maximum amount by which a producer's timestamp can be later than the broker's clock.");
 
-    public static final ConfigKey<Long> SEGMENT_MS = key(
-                    "segment.ms",
-                    longInteger(1, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "Retention keeps expired records that are up to this much older than the first retained"
-                            + " record, as a Kafka segment would. For a compacted topic, this is also the age at which the"
-                            + " shard's segment is sealed.")
-            .defaultFrom(NodeKeys.LOG_ROLL_MS);
+    public static final ConfigKey<Long> SEGMENT_MS = NodeKeys.LOG_ROLL_MS.overriddenBy(
+            "segment.ms",
+            "Retention keeps expired records that are up to this much older than the first retained"
+                    + " record, as a Kafka segment would. For a compacted topic, this is also the age at which the"
+                    + " shard's segment is sealed.");
     public static final ConfigKey<Integer> SEGMENT_BYTES = key(
                     "segment.bytes",
                     integer(1 << 20, Integer.MAX_VALUE),
@@ -163,31 +116,21 @@ public final class TopicKeys {
             "The replicas to which follower.replication.throttled.rate applies while they are not in the ISR. An"
                     + " entry throttles the partition's entire shard on that broker.");
 
-    public static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE = key(
+    public static final ConfigKey<Boolean> REMOTE_STORAGE_ENABLE =
+            RemoteStorageKeys.LOG_REMOTE_STORAGE_ENABLE.overriddenBy(
                     "remote.storage.enable",
-                    bool(),
-                    "",
-                    "",
                     "Whether the local copy of archived records is deleted according to local.retention.ms and"
                             + " local.retention.bytes. Records are archived regardless of this key, which requires"
-                            + " remote.storage.url on the brokers.")
-            .defaultFrom(RemoteStorageKeys.LOG_REMOTE_STORAGE_ENABLE);
-    public static final ConfigKey<Long> LOCAL_RETENTION_MS = key(
-                    "local.retention.ms",
-                    longInteger(-2, Long.MAX_VALUE),
-                    "",
-                    "ms",
-                    "With remote.storage.enable, the age at which the local copy of archived records is deleted."
-                            + " The value -2 means retention.ms, and -1 means no time limit.")
-            .defaultFrom(RemoteStorageKeys.LOG_LOCAL_RETENTION_MS);
-    public static final ConfigKey<Long> LOCAL_RETENTION_BYTES = key(
+                            + " remote.storage.url on the brokers.");
+    public static final ConfigKey<Long> LOCAL_RETENTION_MS = RemoteStorageKeys.LOG_LOCAL_RETENTION_MS.overriddenBy(
+            "local.retention.ms",
+            "With remote.storage.enable, the age at which the local copy of archived records is deleted."
+                    + " The value -2 means retention.ms, and -1 means no time limit.");
+    public static final ConfigKey<Long> LOCAL_RETENTION_BYTES =
+            RemoteStorageKeys.LOG_LOCAL_RETENTION_BYTES.overriddenBy(
                     "local.retention.bytes",
-                    longInteger(-2, Long.MAX_VALUE),
-                    "",
-                    "bytes",
                     "With remote.storage.enable, the local size of a partition above which the local copy of"
-                            + " archived records is deleted. The value -2 means retention.bytes, and -1 means no size limit.")
-            .defaultFrom(RemoteStorageKeys.LOG_LOCAL_RETENTION_BYTES);
+                            + " archived records is deleted. The value -2 means retention.bytes, and -1 means no size limit.");
 
     static final ConfigKey<String> VIEW_OF = key(
             TopicImage.VIEW_OF,
@@ -321,8 +264,6 @@ public final class TopicKeys {
 
     /** Creates a topic key that has no effect, like the broker key from which it inherits its default. */
     private static <T> ConfigKey<T> like(String name, ConfigKey<T> broker) {
-        return key(name, broker.type(), "", broker.unit(), broker.doc())
-                .defaultFrom(broker)
-                .ignored(broker.ignored().orElseThrow());
+        return broker.overriddenBy(name, broker.doc()).ignored(broker.ignored().orElseThrow());
     }
 }
