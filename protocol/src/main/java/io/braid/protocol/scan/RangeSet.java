@@ -5,9 +5,11 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.range.Ranges;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** An immutable set of the partition numbers of one topic, stored as {@link Ranges}. */
+/** An immutable set of the partition numbers of one topic, stored as {@link Ranges}. Operations cost time per range, not per partition. */
+@SuppressWarnings("ReferenceEquality") // identity is a fast path
 public final class RangeSet {
     public static final RangeSet EMPTY = new RangeSet(Ranges.NONE);
 
@@ -42,6 +44,29 @@ public final class RangeSet {
         return new RangeSet(Arrays.copyOf(bounds, used));
     }
 
+    /** Like {@link #range}, but rejects negative or reversed bounds. */
+    public static RangeSet of(int first, int end) {
+        if (first < 0 || end < first) {
+            throw new IllegalArgumentException("first=" + first + " end=" + end);
+        }
+        return first == end ? EMPTY : new RangeSet(new int[] {first, end});
+    }
+
+    /**
+     * Returns the set of the given partitions, which may be unordered and contain duplicates.
+     *
+     * @throws IllegalArgumentException if a partition is negative or {@link Integer#MAX_VALUE}
+     */
+    public static RangeSet ofPartitions(int... partitions) {
+        int[] sorted = partitions.clone();
+        Arrays.sort(sorted);
+        Builder builder = new Builder();
+        for (int partition : sorted) {
+            builder.add(partition, partition + 1);
+        }
+        return builder.build();
+    }
+
     public int[] bounds() {
         return bounds.clone();
     }
@@ -68,6 +93,16 @@ public final class RangeSet {
         return isEmpty() ? 0 : bounds[bounds.length - 1];
     }
 
+    /** Returns the first partition of the range at {@code index}. */
+    public int first(int index) {
+        return bounds[2 * index];
+    }
+
+    /** Returns the exclusive end of the range at {@code index}. */
+    public int end(int index) {
+        return bounds[2 * index + 1];
+    }
+
     public boolean contains(int partition) {
         return Ranges.contains(bounds, partition);
     }
@@ -76,16 +111,67 @@ public final class RangeSet {
         return IntStream.range(0, rangeCount()).flatMap(i -> IntStream.range(bounds[2 * i], bounds[2 * i + 1]));
     }
 
-    public RangeSet union(RangeSet other) {
-        return new RangeSet(Ranges.combine(bounds, other.bounds, Ranges.Rule.UNION));
+    public boolean containsAll(RangeSet other) {
+        return other == this || other.minus(this).isEmpty();
     }
 
-    public RangeSet minus(RangeSet other) {
-        return new RangeSet(Ranges.combine(bounds, other.bounds, Ranges.Rule.MINUS));
+    public boolean intersects(RangeSet other) {
+        for (int i = 0, j = 0; i < bounds.length && j < other.bounds.length; ) {
+            if (bounds[i + 1] <= other.bounds[j]) {
+                i += 2;
+            } else if (other.bounds[j + 1] <= bounds[i]) {
+                j += 2;
+            } else {
+                return true;
+            }
+        }
+        return false;
     }
 
     public RangeSet intersect(RangeSet other) {
-        return new RangeSet(Ranges.combine(bounds, other.bounds, Ranges.Rule.INTERSECT));
+        return other == this ? this : combine(other, Ranges.Rule.INTERSECT);
+    }
+
+    public RangeSet minus(RangeSet other) {
+        return other.isEmpty() ? this : combine(other, Ranges.Rule.MINUS);
+    }
+
+    /** Returns the union of both sets. */
+    public RangeSet union(RangeSet other) {
+        if (isEmpty() || other == this) {
+            return other;
+        }
+        return other.isEmpty() ? this : combine(other, Ranges.Rule.UNION);
+    }
+
+    /** Returns this instance if the result equals it, so that an unchanged set keeps its identity. */
+    private RangeSet combine(RangeSet other, Ranges.Rule rule) {
+        int[] result = Ranges.combine(bounds, other.bounds, rule);
+        if (Arrays.equals(result, bounds)) {
+            return this;
+        }
+        return result.length == 0 ? EMPTY : new RangeSet(result);
+    }
+
+    /** Returns the lowest {@code count} partitions, or all if there are fewer. */
+    public RangeSet lowest(int count) {
+        int rest = count;
+        Builder builder = new Builder();
+        for (int i = 0; i < bounds.length && rest > 0; i += 2) {
+            int taken = Math.min(rest, bounds[i + 1] - bounds[i]);
+            builder.add(bounds[i], bounds[i] + taken);
+            rest -= taken;
+        }
+        return builder.buildOr(this);
+    }
+
+    /** Visits the partitions in ascending order. */
+    public void forEach(IntConsumer action) {
+        for (int i = 0; i < bounds.length; i += 2) {
+            for (int p = bounds[i]; p < bounds[i + 1]; p++) {
+                action.accept(p);
+            }
+        }
     }
 
     /** Writes the number of ranges, and then each bound as its distance from the previous one. */
@@ -129,5 +215,41 @@ public final class RangeSet {
     @Override
     public String toString() {
         return Ranges.toString(bounds);
+    }
+
+    /** Builds a set from ranges in ascending order of their start. They may touch or overlap. */
+    public static final class Builder {
+        private int[] bounds = new int[4];
+        private int size;
+
+        /**
+         * Adds a range.
+         *
+         * @throws IllegalArgumentException if it is empty, negative or out of order
+         */
+        public Builder add(int first, int end) {
+            if (first < 0 || end <= first || (size > 0 && first < bounds[size - 2])) {
+                throw new IllegalArgumentException("first=" + first + " end=" + end);
+            }
+            if (size > 0 && first <= bounds[size - 1]) {
+                bounds[size - 1] = Math.max(bounds[size - 1], end);
+                return this;
+            }
+            if (size == bounds.length) {
+                bounds = Arrays.copyOf(bounds, 2 * size);
+            }
+            bounds[size++] = first;
+            bounds[size++] = end;
+            return this;
+        }
+
+        public RangeSet build() {
+            return size == 0 ? EMPTY : new RangeSet(Arrays.copyOf(bounds, size));
+        }
+
+        /** Returns {@code same} if it equals the result, so that an unchanged set keeps its identity. */
+        private RangeSet buildOr(RangeSet same) {
+            return size == same.bounds.length && Arrays.equals(bounds, 0, size, same.bounds, 0, size) ? same : build();
+        }
     }
 }

@@ -32,14 +32,6 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     private final Predicate<String> mayDescribe;
     private final boolean stable;
 
-    FetchOffsets(
-            OffsetFetchRequestGroup request,
-            RequestInfo from,
-            Predicate<String> mayDescribe,
-            Reply<OffsetFetchResponseGroup> reply) {
-        this(request, from, mayDescribe, false, reply);
-    }
-
     /**
      * @param mayDescribe tests whether the caller may describe a topic
      * @param stable whether to reject offsets that an open transaction may change

@@ -1,13 +1,13 @@
 package io.braid.broker.group;
 
 import io.braid.broker.group.GroupPartitionsPage.Committed;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.scan.PatternSlots;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class GroupWindow {
     public record Row(TopicImage topic, int partition, long committed, int member) {}
 
     /** The partitions of one topic that are assigned to a member. */
-    private record Assigned(int member, PartitionRanges partitions) {}
+    private record Assigned(int member, RangeSet partitions) {}
 
     /** A topic that may be in the page. */
     private static final class Candidate {
@@ -85,7 +85,7 @@ public final class GroupWindow {
         return window;
     }
 
-    private void add(TopicImage topic, int member, PartitionRanges partitions) {
+    private void add(TopicImage topic, int member, RangeSet partitions) {
         if (topic.name().compareTo(from.topic()) < 0) {
             return;
         }
@@ -154,7 +154,7 @@ public final class GroupWindow {
         Arrays.fill(offsets, NONE);
         for (Assigned held : candidate.held) {
             held.partitions()
-                    .intersect(PartitionRanges.of(first, end))
+                    .intersect(RangeSet.of(first, end))
                     .forEach(partition -> members[partition - first] = held.member());
         }
         candidate.committed.ifPresent(committed -> {

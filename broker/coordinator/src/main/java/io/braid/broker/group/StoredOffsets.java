@@ -1,7 +1,6 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Footprint;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.NavigableMap;
@@ -62,7 +61,7 @@ final class StoredOffsets extends IndexedOffsets {
 
     @Override
     RangeSet occupied(RangeSet among) {
-        PartitionRanges.Builder occupied = new PartitionRanges.Builder();
+        RangeSet.Builder occupied = new RangeSet.Builder();
         int[] bounds = among.bounds();
         for (int i = 0; i < bounds.length; i += 2) {
             for (OffsetPage page : pages(bounds[i], bounds[i + 1])) {
@@ -73,7 +72,7 @@ final class StoredOffsets extends IndexedOffsets {
                 }
             }
         }
-        return occupied.build().toRangeSet();
+        return occupied.build();
     }
 
     /** Returns the page of a partition, or null if it has no offsets. */

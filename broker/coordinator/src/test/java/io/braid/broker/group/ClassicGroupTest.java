@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.group.CoreDriver.Sent;
-import io.braid.broker.group.api.HeartbeatHandler;
+import io.braid.broker.group.api.SingleGroupHandlers;
 import io.braid.broker.group.api.SyncGroupHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -65,7 +65,7 @@ class ClassicGroupTest {
     /** Clients treat an unexpected error code as fatal. */
     @Test
     void heartbeatSucceedsWhileCoordinatorLoads() {
-        HeartbeatHandler handler = new HeartbeatHandler(null, null);
+        var handler = new SingleGroupHandlers(null, null).heartbeat();
         HeartbeatRequestData request = new HeartbeatRequestData();
         assertThat(handler.failure((short) 4, request, Errors.COORDINATOR_LOAD_IN_PROGRESS)
                         .errorCode())

@@ -150,7 +150,11 @@ class CoordinatorPartitionTest {
         log.turn();
         Sent<OffsetFetchResponseGroup> read = new Sent<>();
         next.submit(new FetchOffsets(
-                new OffsetFetchRequestGroup().setGroupId("g1").setTopics(null), CoreDriver.from(8), t -> true, read));
+                new OffsetFetchRequestGroup().setGroupId("g1").setTopics(null),
+                CoreDriver.from(8),
+                t -> true,
+                false,
+                read));
         log.turn();
         assertThat(read.response.topics().get(0).partitions()).isNotEmpty();
         assertThat(read.response.topics().get(0).partitions())
@@ -392,6 +396,7 @@ class CoordinatorPartitionTest {
                 new OffsetFetchRequestGroup().setGroupId(group).setTopics(null),
                 CoreDriver.from(8),
                 topic -> true,
+                false,
                 sent));
         return sent;
     }

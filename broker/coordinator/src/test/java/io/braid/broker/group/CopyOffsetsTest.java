@@ -156,7 +156,7 @@ class CopyOffsetsTest {
     private OffsetFetchResponsePartitions fetch() {
         var request = new OffsetFetchRequestGroup().setGroupId("g").setTopics(null);
         return driver.submit((Reply<OffsetFetchResponseGroup> reply) ->
-                        new FetchOffsets(request, CoreDriver.from(8), name -> true, reply))
+                        new FetchOffsets(request, CoreDriver.from(8), name -> true, false, reply))
                 .response
                 .topics()
                 .get(0)

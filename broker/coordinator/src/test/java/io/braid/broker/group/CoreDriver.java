@@ -294,7 +294,7 @@ final class CoreDriver {
                 .setTopics(
                         List.of(new OffsetFetchRequestTopics().setName(topic).setPartitionIndexes(List.of(partition))));
         OffsetFetchResponseGroup response = submit((Reply<OffsetFetchResponseGroup> reply) ->
-                        new FetchOffsets(request, from(8), name -> true, reply))
+                        new FetchOffsets(request, from(8), name -> true, false, reply))
                 .response;
         return response.topics().get(0).partitions().get(0).committedOffset();
     }

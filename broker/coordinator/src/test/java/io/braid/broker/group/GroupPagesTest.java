@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.GroupWindow.Row;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,7 +76,7 @@ class GroupPagesTest {
         }
         Predicate<String> visible = name -> seed % 2 == 0 || !name.startsWith("t1");
         TreeMap<PartitionCursor, Row> expected = new TreeMap<>();
-        List<Map<Uuid, PartitionRanges>> owned = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
+        List<Map<Uuid, RangeSet>> owned = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
         for (TopicImage topic : topics) {
             for (int p = 0; p < topic.partitionCount(); p++) {
                 long offset = random.nextInt(3) == 0 ? random.nextInt(100) : -1;
@@ -86,7 +86,7 @@ class GroupPagesTest {
                             .isEqualTo(Errors.NONE);
                 }
                 if (member < owned.size()) {
-                    owned.get(member).merge(topic.id(), PartitionRanges.of(p, p + 1), PartitionRanges::plus);
+                    owned.get(member).merge(topic.id(), RangeSet.of(p, p + 1), RangeSet::union);
                 }
                 if (visible.test(topic.name()) && (offset >= 0 || member < owned.size())) {
                     expected.put(

@@ -6,10 +6,10 @@ import static io.braid.broker.group.consumer.Requests.owns;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.GroupHarness;
 import io.braid.broker.group.consumer.Requests;
+import io.braid.protocol.scan.RangeSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -187,8 +187,7 @@ class MigrationSimulationTest {
 
         private PartitionSet set() {
             return PartitionSet.of(
-                    topic,
-                    PartitionRanges.ofPartitions(owned.stream().mapToInt(p -> p).toArray()));
+                    topic, RangeSet.ofPartitions(owned.stream().mapToInt(p -> p).toArray()));
         }
 
         @Override

@@ -69,7 +69,7 @@ class MigrationTest {
         assertEquals(List.of(0, 1), a.sync());
         assertEquals(Errors.NONE, a.heartbeat());
         assertEquals(
-                "2-3",
+                "[2-3]",
                 assignment(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
         assertEquals("Stable", group().stateName());
         assertEquals(Errors.NONE, group().checkCommit(a.id, null, a.generation, VERSION, h.nowMs));
@@ -91,7 +91,7 @@ class MigrationTest {
         assertEquals(b.memberEpoch(), a.generation);
         assertEquals(List.of(0, 1), a.sync());
         assertEquals(
-                "2-3",
+                "[2-3]",
                 assignment(h.heartbeat(beat("b", b.memberEpoch()))).get(orders).toString());
     }
 

@@ -335,7 +335,7 @@ class OffsetsTest {
 
     private OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, int version) {
         return driver.submit((Reply<OffsetFetchResponseGroup> reply) ->
-                        new FetchOffsets(request, CoreDriver.from(version), name -> true, reply))
+                        new FetchOffsets(request, CoreDriver.from(version), name -> true, false, reply))
                 .response;
     }
 

@@ -302,7 +302,7 @@ class OverflowOffsetsTest {
                                                 .setPartitionIndexes(List.of(0)))
                                         .toList());
         Sent<OffsetFetchResponseGroup> sent =
-                partition.call(reply -> new FetchOffsets(request, CoreDriver.from(8), any -> true, reply));
+                partition.call(reply -> new FetchOffsets(request, CoreDriver.from(8), any -> true, false, reply));
         Map<String, Long> found = new TreeMap<>();
         sent.response
                 .topics()

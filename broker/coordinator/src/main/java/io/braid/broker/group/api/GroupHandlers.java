@@ -19,15 +19,16 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
 
     public void addTo(HandlerTable.Builder table) {
         GroupCoordinator coordinator = groups.coordinator();
-        table.kafka(ApiKeys.JOIN_GROUP, new JoinGroupHandler(coordinator, authorizer))
+        SingleGroupHandlers single = new SingleGroupHandlers(coordinator, authorizer);
+        table.kafka(ApiKeys.JOIN_GROUP, single.join())
                 .kafka(ApiKeys.SYNC_GROUP, new SyncGroupHandler(coordinator, authorizer))
-                .kafka(ApiKeys.HEARTBEAT, new HeartbeatHandler(coordinator, authorizer))
-                .kafka(ApiKeys.LEAVE_GROUP, new LeaveGroupHandler(coordinator, authorizer))
-                .kafka(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatHandler(coordinator, authorizer))
-                .kafka(ApiKeys.OFFSET_COMMIT, new OffsetCommitHandler(coordinator, authorizer))
+                .kafka(ApiKeys.HEARTBEAT, single.heartbeat())
+                .kafka(ApiKeys.LEAVE_GROUP, single.leave())
+                .kafka(ApiKeys.CONSUMER_GROUP_HEARTBEAT, single.consumerHeartbeat())
+                .kafka(ApiKeys.OFFSET_COMMIT, single.commit())
                 .kafka(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, authorizer))
                 .kafka(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, authorizer))
-                .kafka(ApiKeys.OFFSET_DELETE, new OffsetDeleteHandler(coordinator, authorizer))
+                .kafka(ApiKeys.OFFSET_DELETE, single.deleteOffsets())
                 .kafka(ApiKeys.LIST_GROUPS, new ListGroupsHandler(coordinator, authorizer))
                 .kafka(ApiKeys.DESCRIBE_GROUPS, GroupDescribeHandler.classic(coordinator, authorizer))
                 .kafka(ApiKeys.CONSUMER_GROUP_DESCRIBE, GroupDescribeHandler.consumer(coordinator, authorizer))

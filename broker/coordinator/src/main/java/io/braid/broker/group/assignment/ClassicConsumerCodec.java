@@ -2,6 +2,7 @@ package io.braid.broker.group.assignment;
 
 import io.braid.image.ClusterImage;
 import io.braid.protocol.DuplicateKeys;
+import io.braid.protocol.scan.RangeSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ public final class ClassicConsumerCodec {
         try {
             ConsumerProtocolSubscription s =
                     ConsumerProtocol.deserializeConsumerProtocolSubscription(DuplicateKeys.checkedSubscription(bytes));
-            Map<Uuid, PartitionRanges> owned = new HashMap<>();
+            Map<Uuid, RangeSet> owned = new HashMap<>();
             s.ownedPartitions().forEach(topic -> add(owned, topic.topic(), topic.partitions(), image));
             String rack = s.rackId() == null ? "" : s.rackId();
             return Optional.of(new Subscription(List.copyOf(new TreeSet<>(s.topics())), rack, PartitionSet.of(owned)));
@@ -47,7 +48,7 @@ public final class ClassicConsumerCodec {
 
     /** Decodes an assignment, or returns the empty set if the bytes are empty or invalid. */
     public static PartitionSet assignment(byte[] bytes, ClusterImage image) {
-        Map<Uuid, PartitionRanges> assigned = new HashMap<>();
+        Map<Uuid, RangeSet> assigned = new HashMap<>();
         if (bytes.length == 0) {
             return PartitionSet.EMPTY;
         }
@@ -78,13 +79,13 @@ public final class ClassicConsumerCodec {
         return copy;
     }
 
-    private static void add(Map<Uuid, PartitionRanges> to, String name, List<Integer> partitions, ClusterImage image) {
+    private static void add(Map<Uuid, RangeSet> to, String name, List<Integer> partitions, ClusterImage image) {
         image.topic(name).ifPresent(topic -> {
             int[] known = partitions.stream()
                     .mapToInt(p -> p)
                     .filter(p -> p >= 0 && p < topic.partitionCount())
                     .toArray();
-            to.merge(topic.id(), PartitionRanges.ofPartitions(known), PartitionRanges::plus);
+            to.merge(topic.id(), RangeSet.ofPartitions(known), RangeSet::union);
         });
     }
 }

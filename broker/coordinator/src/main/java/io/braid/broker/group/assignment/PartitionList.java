@@ -1,5 +1,6 @@
 package io.braid.broker.group.assignment;
 
+import io.braid.protocol.scan.RangeSet;
 import java.util.AbstractList;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -7,10 +8,10 @@ import java.util.Objects;
 
 /** Presents ranges as the list of partition numbers that Kafka's messages require. Immutable. */
 public final class PartitionList extends AbstractList<Integer> {
-    private final PartitionRanges ranges;
+    private final RangeSet ranges;
     private final int size;
 
-    public PartitionList(PartitionRanges ranges) {
+    public PartitionList(RangeSet ranges) {
         this.ranges = ranges;
         this.size = ranges.size();
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.group.assignment;
 
+import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -17,22 +18,22 @@ import org.apache.kafka.common.Uuid;
 @SuppressWarnings("ReferenceEquality") // identity is a fast path
 public final class PartitionSet {
 
-    public static final PartitionSet EMPTY = new PartitionSet(new Uuid[0], new PartitionRanges[0]);
+    public static final PartitionSet EMPTY = new PartitionSet(new Uuid[0], new RangeSet[0]);
 
     private final Uuid[] topics;
-    private final PartitionRanges[] ranges;
+    private final RangeSet[] ranges;
 
-    private PartitionSet(Uuid[] topics, PartitionRanges[] ranges) {
+    private PartitionSet(Uuid[] topics, RangeSet[] ranges) {
         this.topics = topics;
         this.ranges = ranges;
     }
 
-    public static PartitionSet of(Uuid topic, PartitionRanges ranges) {
-        return ranges.isEmpty() ? EMPTY : new PartitionSet(new Uuid[] {topic}, new PartitionRanges[] {ranges});
+    public static PartitionSet of(Uuid topic, RangeSet ranges) {
+        return ranges.isEmpty() ? EMPTY : new PartitionSet(new Uuid[] {topic}, new RangeSet[] {ranges});
     }
 
     /** Creates a set, omitting topics without partitions. */
-    public static PartitionSet of(Map<Uuid, PartitionRanges> byTopic) {
+    public static PartitionSet of(Map<Uuid, RangeSet> byTopic) {
         Builder builder = new Builder(byTopic.size());
         new TreeMap<>(byTopic).forEach(builder::add);
         return builder.build();
@@ -49,7 +50,7 @@ public final class PartitionSet {
     /** Returns the total number of partitions. */
     public int size() {
         int size = 0;
-        for (PartitionRanges r : ranges) {
+        for (RangeSet r : ranges) {
             size += r.size();
         }
         return size;
@@ -58,16 +59,16 @@ public final class PartitionSet {
     /** Returns the total number of ranges, which determines the cost of the set. */
     public int rangeCount() {
         int count = 0;
-        for (PartitionRanges r : ranges) {
+        for (RangeSet r : ranges) {
             count += r.rangeCount();
         }
         return count;
     }
 
     /** Returns the partitions of a topic, which may be empty. */
-    public PartitionRanges get(Uuid topic) {
+    public RangeSet get(Uuid topic) {
         int at = Arrays.binarySearch(topics, topic);
-        return at < 0 ? PartitionRanges.EMPTY : ranges[at];
+        return at < 0 ? RangeSet.EMPTY : ranges[at];
     }
 
     public boolean contains(Uuid topic, int partition) {
@@ -91,11 +92,11 @@ public final class PartitionSet {
     }
 
     public PartitionSet intersect(PartitionSet other) {
-        return other == this ? this : merge(other, false, false, PartitionRanges::intersect);
+        return other == this ? this : merge(other, false, false, RangeSet::intersect);
     }
 
     public PartitionSet minus(PartitionSet other) {
-        return other.isEmpty() ? this : merge(other, true, false, PartitionRanges::minus);
+        return other.isEmpty() ? this : merge(other, true, false, RangeSet::minus);
     }
 
     /** Returns the union of both sets. */
@@ -103,7 +104,7 @@ public final class PartitionSet {
         if (isEmpty() || other == this) {
             return other;
         }
-        return other.isEmpty() ? this : merge(other, true, true, PartitionRanges::plus);
+        return other.isEmpty() ? this : merge(other, true, true, RangeSet::union);
     }
 
     /** Returns the subset whose topics match the predicate. */
@@ -122,7 +123,7 @@ public final class PartitionSet {
         int rest = count;
         Builder builder = new Builder(topics.length);
         for (int i = 0; i < topics.length && rest > 0; i++) {
-            PartitionRanges taken = ranges[i].lowest(rest);
+            RangeSet taken = ranges[i].lowest(rest);
             builder.add(topics[i], taken);
             rest -= taken.size();
         }
@@ -130,7 +131,7 @@ public final class PartitionSet {
     }
 
     /** Visits the topics in ascending order of their ids. */
-    public void forEach(BiConsumer<Uuid, PartitionRanges> action) {
+    public void forEach(BiConsumer<Uuid, RangeSet> action) {
         for (int i = 0; i < topics.length; i++) {
             action.accept(topics[i], ranges[i]);
         }
@@ -142,7 +143,7 @@ public final class PartitionSet {
     }
 
     private PartitionSet merge(
-            PartitionSet other, boolean keepMine, boolean keepOthers, BinaryOperator<PartitionRanges> common) {
+            PartitionSet other, boolean keepMine, boolean keepOthers, BinaryOperator<RangeSet> common) {
         Builder builder = new Builder(keepOthers ? topics.length + other.topics.length : topics.length);
         boolean same = true;
         int i = 0;
@@ -162,7 +163,7 @@ public final class PartitionSet {
                 }
                 j++;
             } else {
-                PartitionRanges merged = common.apply(ranges[i], other.ranges[j]);
+                RangeSet merged = common.apply(ranges[i], other.ranges[j]);
                 same &= merged.equals(ranges[i]);
                 builder.add(topics[i], merged);
                 i++;
@@ -198,12 +199,12 @@ public final class PartitionSet {
     /** Builds a set from topics in ascending order of their ids. */
     public static final class Builder {
         private Uuid[] topics;
-        private PartitionRanges[] ranges;
+        private RangeSet[] ranges;
         private int size;
 
         public Builder(int expectedTopics) {
             topics = new Uuid[Math.max(1, expectedTopics)];
-            ranges = new PartitionRanges[topics.length];
+            ranges = new RangeSet[topics.length];
         }
 
         /**
@@ -211,7 +212,7 @@ public final class PartitionSet {
          *
          * @throws IllegalArgumentException if the id is not greater than the previous one
          */
-        public Builder add(Uuid topic, PartitionRanges partitions) {
+        public Builder add(Uuid topic, RangeSet partitions) {
             if (partitions.isEmpty()) {
                 return this;
             }

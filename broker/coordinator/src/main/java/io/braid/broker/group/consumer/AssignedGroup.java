@@ -7,7 +7,6 @@ import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.MemberAssignment;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -477,7 +476,7 @@ public abstract class AssignedGroup implements ConsumerGroup {
                         .get(memberId)
                         .ownedSince(memberEpoch)
                         .get(topicId)
-                        .containsAll(PartitionRanges.of(partitions));
+                        .containsAll(partitions);
     }
 
     /** Validates the member id and the instance id of a request (KIP-345). */

@@ -10,9 +10,6 @@ import java.util.Optional;
  */
 public interface Assignor {
 
-    /** Returns the name that clients use in {@code group.remote.assignor}. */
-    String name();
-
     /** Returns the partitions by member id, with an entry for every member. */
     Map<String, PartitionSet> assign(AssignmentInput input);
 

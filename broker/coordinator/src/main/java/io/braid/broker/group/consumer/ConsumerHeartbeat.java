@@ -3,7 +3,6 @@ package io.braid.broker.group.consumer;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionList;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.protocol.message.MalformedException;
@@ -184,7 +183,7 @@ final class ConsumerHeartbeat {
         }
         if (AssignmentRanges.isSupportedBy(request)) {
             Map<Uuid, RangeSet> assigned = new LinkedHashMap<>();
-            now.assigned().forEach((topic, ranges) -> assigned.put(topic, ranges.toRangeSet()));
+            now.assigned().forEach(assigned::put);
             AssignmentRanges.add(response, assigned);
         } else {
             Assignment assignment = new Assignment();
@@ -236,17 +235,17 @@ final class ConsumerHeartbeat {
         if (request.topicPartitions() == null) {
             return AssignmentRanges.of(request).map(ConsumerHeartbeat::toSet).orElse(null);
         }
-        Map<Uuid, PartitionRanges> owned = new TreeMap<>();
+        Map<Uuid, RangeSet> owned = new TreeMap<>();
         for (ConsumerGroupHeartbeatRequestData.TopicPartitions topic : new ArrayList<>(request.topicPartitions())) {
             int[] partitions = topic.partitions().stream().mapToInt(p -> p).toArray();
-            owned.merge(topic.topicId(), PartitionRanges.ofPartitions(partitions), PartitionRanges::plus);
+            owned.merge(topic.topicId(), RangeSet.ofPartitions(partitions), RangeSet::union);
         }
         return PartitionSet.of(owned);
     }
 
     private static PartitionSet toSet(Map<Uuid, RangeSet> sortedByTopic) {
         PartitionSet.Builder set = new PartitionSet.Builder(sortedByTopic.size());
-        sortedByTopic.forEach((topic, ranges) -> set.add(topic, PartitionRanges.of(ranges)));
+        sortedByTopic.forEach(set::add);
         return set.build();
     }
 }

@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,7 +9,7 @@ import org.apache.kafka.common.Uuid;
 
 /** The partitions that are assigned to a member or pending revocation. Owned by the group. */
 final class OwnedPartitions {
-    private final Map<Uuid, PartitionRanges> held = new HashMap<>();
+    private final Map<Uuid, RangeSet> held = new HashMap<>();
 
     static OwnedPartitions of(Collection<Member> members) {
         OwnedPartitions assignments = new OwnedPartitions();
@@ -38,20 +38,19 @@ final class OwnedPartitions {
     /** Returns the partitions in {@code wanted} that no member owns. */
     PartitionSet free(PartitionSet wanted) {
         PartitionSet.Builder builder = new PartitionSet.Builder(wanted.topicCount());
-        wanted.forEach(
-                (topic, ranges) -> builder.add(topic, ranges.minus(held.getOrDefault(topic, PartitionRanges.EMPTY))));
+        wanted.forEach((topic, ranges) -> builder.add(topic, ranges.minus(held.getOrDefault(topic, RangeSet.EMPTY))));
         return builder.build();
     }
 
     private void remove(PartitionSet before, PartitionSet kept) {
         before.minus(kept)
                 .forEach((topic, removed) -> held.computeIfPresent(topic, (t, ranges) -> {
-                    PartitionRanges left = ranges.minus(removed);
+                    RangeSet left = ranges.minus(removed);
                     return left.isEmpty() ? null : left;
                 }));
     }
 
     private void add(PartitionSet set) {
-        set.forEach((topic, ranges) -> held.merge(topic, ranges, PartitionRanges::plus));
+        set.forEach((topic, ranges) -> held.merge(topic, ranges, RangeSet::union));
     }
 }

@@ -1,10 +1,10 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -35,7 +35,7 @@ final class PartitionSetCodec {
             for (int t = 0; t < topics; t++) {
                 Uuid topic = in.readUuid();
                 int ranges = in.readVarint();
-                PartitionRanges.Builder builder = new PartitionRanges.Builder();
+                RangeSet.Builder builder = new RangeSet.Builder();
                 int end = 0;
                 for (int i = 0; i < ranges; i++) {
                     int first = Math.addExact(end, in.readVarint());

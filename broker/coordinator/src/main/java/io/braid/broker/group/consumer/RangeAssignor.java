@@ -1,8 +1,8 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,13 +22,8 @@ final class RangeAssignor implements Assignor {
     static final String NAME = "range";
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
     public Map<String, PartitionSet> assign(AssignmentInput input) {
-        Map<String, Map<Uuid, PartitionRanges>> runs = new LinkedHashMap<>();
+        Map<String, Map<Uuid, RangeSet>> runs = new LinkedHashMap<>();
         input.members().forEach(m -> runs.put(m.memberId(), new HashMap<>()));
         for (TopicClass topics : TopicClass.of(input)) {
             Map<Integer, List<Uuid>> byCount = new TreeMap<>();
@@ -44,14 +39,13 @@ final class RangeAssignor implements Assignor {
         return assigned;
     }
 
-    private static void cut(
-            int count, List<Uuid> topics, List<String> order, Map<String, Map<Uuid, PartitionRanges>> runs) {
+    private static void cut(int count, List<Uuid> topics, List<String> order, Map<String, Map<Uuid, RangeSet>> runs) {
         int members = order.size();
         int next = 0;
         for (int i = 0; i < members && next < count; i++) {
             int end = next + count / members + (i < count % members ? 1 : 0);
-            PartitionRanges run = PartitionRanges.of(next, end);
-            Map<Uuid, PartitionRanges> mine = runs.get(order.get(i));
+            RangeSet run = RangeSet.of(next, end);
+            Map<Uuid, RangeSet> mine = runs.get(order.get(i));
             topics.forEach(topic -> mine.put(topic, run));
             next = end;
         }
@@ -74,7 +68,7 @@ final class RangeAssignor implements Assignor {
     private static int start(Candidate member, List<Uuid> topics) {
         int lowest = Integer.MAX_VALUE;
         for (Uuid topic : topics) {
-            PartitionRanges current = member.current().get(topic);
+            RangeSet current = member.current().get(topic);
             lowest = current.isEmpty() ? lowest : Math.min(lowest, current.first(0));
         }
         return lowest;

@@ -1,8 +1,8 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,13 +28,8 @@ final class UniformAssignor implements Assignor {
     private static final int MAX_ROUNDS = 32;
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
     public Map<String, PartitionSet> assign(AssignmentInput input) {
-        Map<Uuid, PartitionRanges> owned = new HashMap<>();
+        Map<Uuid, RangeSet> owned = new HashMap<>();
         List<Shares> all = shares(input, owned);
         balance(all, new int[input.members().size()]);
 
@@ -50,7 +45,7 @@ final class UniformAssignor implements Assignor {
     }
 
     /** Returns the partitions that each member may keep, by topic class, and stores their union in {@code owned}. */
-    private static List<Shares> shares(AssignmentInput input, Map<Uuid, PartitionRanges> owned) {
+    private static List<Shares> shares(AssignmentInput input, Map<Uuid, RangeSet> owned) {
         List<Shares> all = new ArrayList<>();
         Map<Uuid, Shares> ofTopic = new HashMap<>();
         for (TopicClass topics : TopicClass.of(input)) {
@@ -69,11 +64,11 @@ final class UniformAssignor implements Assignor {
             member.current().forEach((topic, ranges) -> {
                 Shares shares = ofTopic.get(topic);
                 if (shares != null && member.topics().contains(topic)) {
-                    PartitionRanges before = owned.getOrDefault(topic, PartitionRanges.EMPTY);
-                    PartitionRanges keep = ranges.intersect(PartitionRanges.of(
-                                    0, input.partitionCounts().get(topic)))
+                    RangeSet before = owned.getOrDefault(topic, RangeSet.EMPTY);
+                    RangeSet keep = ranges.intersect(
+                                    RangeSet.of(0, input.partitionCounts().get(topic)))
                             .minus(before);
-                    owned.put(topic, before.plus(keep));
+                    owned.put(topic, before.union(keep));
                     if (kept[shares.index] == null) {
                         kept[shares.index] =
                                 new PartitionSet.Builder(member.current().topicCount());
@@ -201,17 +196,16 @@ final class UniformAssignor implements Assignor {
         }
 
         /** Converts counts to partitions: each member keeps its lowest ones and takes the rest from the free ones. */
-        void assignPartitions(AssignmentInput input, Map<Uuid, PartitionRanges> owned, PartitionSet[] result) {
+        void assignPartitions(AssignmentInput input, Map<Uuid, RangeSet> owned, PartitionSet[] result) {
             for (int i = 0; i < counts.length; i++) {
                 PartitionSet keep = kept[i].size() > counts[i] ? kept[i].lowest(counts[i]) : kept[i];
                 kept[i].minus(keep).forEach((topic, given) -> owned.computeIfPresent(topic, (t, o) -> o.minus(given)));
                 kept[i] = keep;
             }
-            TreeMap<Uuid, PartitionRanges> free = new TreeMap<>();
+            TreeMap<Uuid, RangeSet> free = new TreeMap<>();
             for (Uuid topic : topics.topics()) {
-                PartitionRanges every =
-                        PartitionRanges.of(0, input.partitionCounts().get(topic));
-                free.put(topic, every.minus(owned.getOrDefault(topic, PartitionRanges.EMPTY)));
+                RangeSet every = RangeSet.of(0, input.partitionCounts().get(topic));
+                free.put(topic, every.minus(owned.getOrDefault(topic, RangeSet.EMPTY)));
             }
             for (int i = 0; i < counts.length; i++) {
                 PartitionSet share = kept[i].plus(take(free, counts[i] - kept[i].size()));
@@ -220,15 +214,15 @@ final class UniformAssignor implements Assignor {
             }
         }
 
-        private static PartitionSet take(NavigableMap<Uuid, PartitionRanges> free, int count) {
+        private static PartitionSet take(NavigableMap<Uuid, RangeSet> free, int count) {
             PartitionSet.Builder taken = new PartitionSet.Builder(1);
             int rest = count;
             while (rest > 0) {
-                Map.Entry<Uuid, PartitionRanges> next = free.firstEntry();
-                PartitionRanges part = next.getValue().lowest(rest);
+                Map.Entry<Uuid, RangeSet> next = free.firstEntry();
+                RangeSet part = next.getValue().lowest(rest);
                 taken.add(next.getKey(), part);
                 rest -= part.size();
-                PartitionRanges left = next.getValue().minus(part);
+                RangeSet left = next.getValue().minus(part);
                 if (left.isEmpty()) {
                     free.pollFirstEntry();
                 } else {

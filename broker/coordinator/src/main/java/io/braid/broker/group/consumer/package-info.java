@@ -9,7 +9,7 @@
  * is expensive. On each heartbeat, {@link io.braid.broker.group.consumer.Reconciler} moves the member one step toward
  * its target, and never assigns a partition that another member may still own.
  *
- * <p>Partitions are always stored as ranges ({@link io.braid.broker.group.assignment.PartitionRanges}). All state is
+ * <p>Partitions are always stored as ranges ({@link io.braid.protocol.scan.RangeSet}). All state is
  * owned by the core's thread; assignors and regex resolution work on immutable snapshots.
  */
 package io.braid.broker.group.consumer;

@@ -1,11 +1,11 @@
 package io.braid.broker.group.share;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
 import io.braid.broker.group.consumer.TopicClass;
 import io.braid.image.ShardImage;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,13 +62,12 @@ final class ShareAssignor {
 
     /** Returns the partitions by member id, with an entry for every member. */
     Map<String, PartitionSet> assign() {
-        Map<String, Map<Uuid, PartitionRanges>> assigned = new TreeMap<>();
+        Map<String, Map<Uuid, RangeSet>> assigned = new TreeMap<>();
         input.members().forEach(member -> assigned.put(member.memberId(), new HashMap<>()));
         for (TopicClass topics : TopicClass.of(input)) {
             Map<Boolean, List<Uuid>> byIsView = topics.topics().stream().collect(Collectors.partitioningBy(isView));
             for (Uuid view : byIsView.get(true)) {
-                PartitionRanges all =
-                        PartitionRanges.of(0, input.partitionCounts().get(view));
+                RangeSet all = RangeSet.of(0, input.partitionCounts().get(view));
                 for (int index : topics.members()) {
                     assigned.get(input.members().get(index).memberId()).put(view, all);
                 }
@@ -134,11 +133,11 @@ final class ShareAssignor {
         for (long i = 0; i < count; i++) {
             long from = i * total / count;
             long to = (i + 1) * total / count;
-            Map<Uuid, PartitionRanges> slice = new HashMap<>();
+            Map<Uuid, RangeSet> slice = new HashMap<>();
             byPosition.subMap(byPosition.floorKey(from), to).forEach((position, run) -> {
                 int first = run.first() + (int) Math.max(0, from - position);
                 int end = run.first() + (int) Math.min(run.size(), to - position);
-                slice.merge(run.topic(), PartitionRanges.of(first, end), PartitionRanges::plus);
+                slice.merge(run.topic(), RangeSet.of(first, end), RangeSet::union);
             });
             slices.put(PartitionSet.of(slice), (int) (members / count) + (i < members % count ? 1 : 0));
         }

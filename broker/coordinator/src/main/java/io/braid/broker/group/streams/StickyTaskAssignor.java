@@ -1,7 +1,7 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ final class StickyTaskAssignor {
         final String memberId;
         final Host host;
         final int thread;
-        final Map<Uuid, PartitionRanges.Builder> target = new HashMap<>();
+        final Map<Uuid, RangeSet.Builder> target = new HashMap<>();
         int tasks;
 
         Worker(String memberId, Host host) {
@@ -240,13 +240,13 @@ final class StickyTaskAssignor {
                 task.holders
                         .get(i)
                         .target
-                        .computeIfAbsent(key, any -> new PartitionRanges.Builder())
+                        .computeIfAbsent(key, any -> new RangeSet.Builder())
                         .add(task.partition, task.partition + 1);
             }
         });
         Map<String, PartitionSet> targets = new HashMap<>();
         for (Worker worker : workers) {
-            Map<Uuid, PartitionRanges> ranges = new HashMap<>();
+            Map<Uuid, RangeSet> ranges = new HashMap<>();
             worker.target.forEach((key, builder) -> ranges.put(key, builder.build()));
             targets.put(worker.memberId, PartitionSet.of(ranges));
         }

@@ -4,7 +4,6 @@ import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignedGroup;
 import io.braid.broker.group.consumer.AssignmentRun;
@@ -17,6 +16,7 @@ import io.braid.broker.group.streams.StreamsRecord.TopologyChanged;
 import io.braid.controller.Limits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.RangeSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -189,7 +189,7 @@ final class StreamsGroup extends AssignedGroup {
     protected Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned) {
         StreamsTopology current = topology;
         return image -> {
-            Map<Uuid, PartitionRanges> partitions = new HashMap<>();
+            Map<Uuid, RangeSet> partitions = new HashMap<>();
             current.forEachInput(Tasks.actives(assigned), image, (topic, ranges) -> partitions.put(topic.id(), ranges));
             return PartitionSet.of(partitions);
         };

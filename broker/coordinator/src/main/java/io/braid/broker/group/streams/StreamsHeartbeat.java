@@ -3,7 +3,6 @@ package io.braid.broker.group.streams;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.broker.group.consumer.GroupFootprint;
@@ -12,6 +11,7 @@ import io.braid.broker.group.consumer.MemberSubscription;
 import io.braid.broker.group.consumer.Membership;
 import io.braid.broker.group.streams.StreamsRecord.InstanceChanged;
 import io.braid.broker.group.streams.StreamsRecord.TopologyChanged;
+import io.braid.protocol.scan.RangeSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -233,19 +233,18 @@ final class StreamsHeartbeat {
         if (request.activeTasks() == null) {
             return null;
         }
-        Map<Uuid, PartitionRanges> owned = new HashMap<>();
+        Map<Uuid, RangeSet> owned = new HashMap<>();
         collect(request.activeTasks(), Tasks::active, owned);
         collect(request.standbyTasks(), Tasks::standby, owned);
         return PartitionSet.of(owned);
     }
 
-    private void collect(List<TaskIds> reported, IntFunction<Uuid> role, Map<Uuid, PartitionRanges> owned) {
+    private void collect(List<TaskIds> reported, IntFunction<Uuid> role, Map<Uuid, RangeSet> owned) {
         for (TaskIds tasks : reported) {
             int subtopology = group.topology().indexOf(tasks.subtopologyId());
             int[] partitions =
                     tasks.partitions().stream().mapToInt(partition -> partition).toArray();
-            if (subtopology < 0
-                    || owned.put(role.apply(subtopology), PartitionRanges.ofPartitions(partitions)) != null) {
+            if (subtopology < 0 || owned.put(role.apply(subtopology), RangeSet.ofPartitions(partitions)) != null) {
                 throw new IllegalArgumentException("unknown or repeated subtopology");
             }
         }

@@ -2,10 +2,10 @@ package io.braid.broker.group.streams;
 
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.group.assignment.PartitionList;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -145,11 +145,11 @@ public final class StreamsTopology {
     }
 
     /** Visits the input partitions of tasks. An input topic may have fewer partitions than its subtopology has tasks. */
-    void forEachInput(PartitionSet tasks, ClusterImage image, BiConsumer<TopicImage, PartitionRanges> action) {
+    void forEachInput(PartitionSet tasks, ClusterImage image, BiConsumer<TopicImage, RangeSet> action) {
         tasks.forEach((key, ranges) -> {
             for (String input : subtopologies.get(Tasks.subtopology(key)).inputs()) {
                 image.topic(input).ifPresent(topic -> {
-                    PartitionRanges existing = ranges.intersect(PartitionRanges.of(0, topic.partitionCount()));
+                    RangeSet existing = ranges.intersect(RangeSet.of(0, topic.partitionCount()));
                     if (!existing.isEmpty()) {
                         action.accept(topic, existing);
                     }

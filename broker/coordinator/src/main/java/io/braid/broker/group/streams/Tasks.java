@@ -1,7 +1,7 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -43,7 +43,7 @@ final class Tasks {
 
     /** Returns the same tasks with active and standby exchanged. */
     static PartitionSet inOtherRole(PartitionSet tasks) {
-        Map<Uuid, PartitionRanges> exchanged = new HashMap<>();
+        Map<Uuid, RangeSet> exchanged = new HashMap<>();
         tasks.forEach((key, ranges) ->
                 exchanged.put(isActive(key) ? standby(subtopology(key)) : active(subtopology(key)), ranges));
         return PartitionSet.of(exchanged);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,9 +18,9 @@ class PartitionRangesTest {
 
     @Test
     void adjacentRangesAreMerged() {
-        PartitionRanges ranges = PartitionRanges.ofPartitions(3, 1, 2, 7, 2);
+        RangeSet ranges = RangeSet.ofPartitions(3, 1, 2, 7, 2);
 
-        assertEquals("1-3,7", ranges.toString());
+        assertEquals("[1-3 7]", ranges.toString());
         assertEquals(2, ranges.rangeCount());
         assertEquals(4, ranges.size());
     }
@@ -29,36 +30,36 @@ class PartitionRangesTest {
         for (int round = 0; round < 5_000; round++) {
             BitSet a = random();
             BitSet b = random();
-            PartitionRanges x = ranges(a);
-            PartitionRanges y = ranges(b);
+            RangeSet x = ranges(a);
+            RangeSet y = ranges(b);
 
             assertEquals(a.cardinality(), x.size());
             assertEquals(ranges(and(a, b)), x.intersect(y));
             assertEquals(ranges(andNot(a, b)), x.minus(y));
-            assertEquals(ranges(or(a, b)), x.plus(y));
+            assertEquals(ranges(or(a, b)), x.union(y));
             assertEquals(a.intersects(b), x.intersects(y));
             assertEquals(andNot(b, a).isEmpty(), x.containsAll(y));
             for (int p = 0; p < 40; p++) {
                 assertEquals(a.get(p), x.contains(p));
             }
             int count = random.nextInt(40);
-            assertEquals(PartitionRanges.ofPartitions(a.stream().limit(count).toArray()), x.lowest(count));
+            assertEquals(RangeSet.ofPartitions(a.stream().limit(count).toArray()), x.lowest(count));
         }
     }
 
     @Test
     void unchangedSetKeepsItsIdentity() {
-        PartitionRanges ranges = PartitionRanges.of(0, 10);
+        RangeSet ranges = RangeSet.of(0, 10);
 
-        assertSame(ranges, ranges.minus(PartitionRanges.of(20, 30)));
-        assertSame(ranges, ranges.plus(PartitionRanges.of(3, 5)));
-        assertSame(ranges, ranges.intersect(PartitionRanges.of(0, 30)));
+        assertSame(ranges, ranges.minus(RangeSet.of(20, 30)));
+        assertSame(ranges, ranges.union(RangeSet.of(3, 5)));
+        assertSame(ranges, ranges.intersect(RangeSet.of(0, 30)));
     }
 
     @Test
     void negativeAndMaximumPartitionNumbersAreRejected() {
-        assertThrows(IllegalArgumentException.class, () -> PartitionRanges.ofPartitions(-1));
-        assertThrows(IllegalArgumentException.class, () -> PartitionRanges.ofPartitions(Integer.MAX_VALUE));
+        assertThrows(IllegalArgumentException.class, () -> RangeSet.ofPartitions(-1));
+        assertThrows(IllegalArgumentException.class, () -> RangeSet.ofPartitions(Integer.MAX_VALUE));
     }
 
     @Test
@@ -71,7 +72,7 @@ class PartitionRangesTest {
             PartitionSet a = set(topics);
             PartitionSet b = set(topics);
             for (Uuid t : topics) {
-                assertEquals(a.get(t).plus(b.get(t)), a.plus(b).get(t));
+                assertEquals(a.get(t).union(b.get(t)), a.plus(b).get(t));
                 assertEquals(a.get(t).minus(b.get(t)), a.minus(b).get(t));
                 assertEquals(a.get(t).intersect(b.get(t)), a.intersect(b).get(t));
             }
@@ -83,7 +84,7 @@ class PartitionRangesTest {
 
     private PartitionSet set(List<Uuid> topics) {
         PartitionSet.Builder builder = new PartitionSet.Builder(4);
-        topics.forEach(t -> builder.add(t, random.nextInt(3) == 0 ? PartitionRanges.EMPTY : ranges(random())));
+        topics.forEach(t -> builder.add(t, random.nextInt(3) == 0 ? RangeSet.EMPTY : ranges(random())));
         return builder.build();
     }
 
@@ -96,8 +97,8 @@ class PartitionRangesTest {
         return set;
     }
 
-    private static PartitionRanges ranges(BitSet set) {
-        return PartitionRanges.ofPartitions(set.stream().toArray());
+    private static RangeSet ranges(BitSet set) {
+        return RangeSet.ofPartitions(set.stream().toArray());
     }
 
     private static BitSet and(BitSet a, BitSet b) {

@@ -3,9 +3,9 @@ package io.braid.broker.group.consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -131,7 +131,7 @@ class AssignorTest {
                 assertEquals(1, set.get(orders).rangeCount());
             }
         }
-        assertEquals("0-2", assigned.get("m3").get(orders).toString(), "the first member keeps the first range");
+        assertEquals("[0-2]", assigned.get("m3").get(orders).toString(), "the first member keeps the first range");
         assertTrue(spread() <= 2);
     }
 
@@ -206,16 +206,16 @@ class AssignorTest {
 
     private void checkOwners() {
         counts.forEach((topic, count) -> {
-            PartitionRanges union = PartitionRanges.EMPTY;
+            RangeSet union = RangeSet.EMPTY;
             int sum = 0;
             for (Map.Entry<String, PartitionSet> entry : assigned.entrySet()) {
-                PartitionRanges owned = entry.getValue().get(topic);
+                RangeSet owned = entry.getValue().get(topic);
                 assertTrue(owned.isEmpty() || subscriptions.get(entry.getKey()).contains(topic));
-                union = union.plus(owned);
+                union = union.union(owned);
                 sum += owned.size();
             }
             boolean subscribed = subscriptions.values().stream().anyMatch(s -> s.contains(topic));
-            assertEquals(subscribed ? PartitionRanges.of(0, count) : PartitionRanges.EMPTY, union);
+            assertEquals(subscribed ? RangeSet.of(0, count) : RangeSet.EMPTY, union);
             assertEquals(union.size(), sum, "owned twice");
         });
         assigned.values().forEach(set -> set.topics().forEach(t -> assertTrue(counts.containsKey(t))));

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.braid.broker.group.TopicAccess;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ class ConsumerGroupRulesTest {
         assertEquals("a", joined.memberId());
         assertEquals(2, joined.memberEpoch(), "epoch 1 belongs to the empty group");
         assertEquals(5_000, joined.heartbeatIntervalMs());
-        assertEquals("0-5", assignment(joined).get(orders).toString());
+        assertEquals("[0-5]", assignment(joined).get(orders).toString());
         assertEquals("Stable", h.group().stateName());
     }
 
@@ -103,14 +103,14 @@ class ConsumerGroupRulesTest {
 
         ConsumerGroupHeartbeatResponseData a = h.heartbeat(beat("a", 2));
         assertEquals(2, a.memberEpoch(), "a member that revokes stays in its epoch");
-        assertEquals("0-2", assignment(a).get(orders).toString());
+        assertEquals("[0-2]", assignment(a).get(orders).toString());
         assertNull(assignment(h.heartbeat(beat("b", 3))), "not yet");
         assertNull(assignment(h.heartbeat(beat("a", 2))), "a does not report its owned partitions");
         assertEquals("Reconciling", h.group().stateName());
 
         a = h.heartbeat(owns("a", 2, assignment(a)));
         assertEquals(3, a.memberEpoch());
-        assertEquals("3-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("[3-5]", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
         assertEquals("Stable", h.group().stateName());
     }
 
@@ -119,7 +119,8 @@ class ConsumerGroupRulesTest {
         h = new GroupHarness(ConsumerGroupConfig.DEFAULT);
         orders = h.createTopic("orders", 6);
         assertEquals(
-                "0-5", assignment(h.heartbeat(join("a", "orders"))).get(orders).toString());
+                "[0-5]",
+                assignment(h.heartbeat(join("a", "orders"))).get(orders).toString());
         h.advance(400);
         assertEquals(2, h.heartbeat(join("b", "orders")).memberEpoch(), "the existing assignment");
         h.advance(400);
@@ -130,7 +131,7 @@ class ConsumerGroupRulesTest {
 
         h.advance(200);
         assertEquals(4, h.group().assignmentEpoch(), "one assignment covers both joins and needs no heartbeat");
-        assertEquals("0-1", assignment(h.heartbeat(beat("a", 2))).get(orders).toString());
+        assertEquals("[0-1]", assignment(h.heartbeat(beat("a", 2))).get(orders).toString());
         h.advance(1_000);
         h.heartbeat(beat("b", -1));
         assertEquals(5, h.group().assignmentEpoch());
@@ -143,7 +144,8 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(beat("a", -1));
         assertEquals(
-                "0-5", assignment(h.heartbeat(join("b", "orders"))).get(orders).toString());
+                "[0-5]",
+                assignment(h.heartbeat(join("b", "orders"))).get(orders).toString());
     }
 
     @Test
@@ -182,8 +184,8 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData repeated =
                 h.heartbeat(owns("a", 2, all).setRebalanceTimeoutMs(30_000).setSubscribedTopicNames(List.of("orders")));
         assertEquals(3, repeated.memberEpoch());
-        assertEquals("0-7", assignment(repeated).get(orders).toString());
-        assertError(Errors.FENCED_MEMBER_EPOCH, owns("a", 2, PartitionSet.of(orders, PartitionRanges.of(0, 9))));
+        assertEquals("[0-7]", assignment(repeated).get(orders).toString());
+        assertError(Errors.FENCED_MEMBER_EPOCH, owns("a", 2, PartitionSet.of(orders, RangeSet.of(0, 9))));
     }
 
     @Test
@@ -195,7 +197,7 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData retry = h.heartbeat(join("a", "orders"));
 
         assertEquals(3, retry.memberEpoch(), "rejoining releases the member's partitions");
-        assertEquals("0-2", assignment(retry).get(orders).toString());
+        assertEquals("[0-2]", assignment(retry).get(orders).toString());
         assertEquals(3, h.group().epoch());
     }
 
@@ -223,9 +225,9 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders"));
         h.heartbeat(join("b", "orders"));
         PartitionSet kept = assignment(h.heartbeat(beat("a", 2)));
-        assertEquals("0-2", kept.get(orders).toString());
+        assertEquals("[0-2]", kept.get(orders).toString());
         assertEquals(3, h.heartbeat(owns("a", 2, kept)).memberEpoch());
-        assertEquals("3-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("[3-5]", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
         ServerAssignedGroup g = h.group();
 
         assertEquals(Errors.STALE_MEMBER_EPOCH, g.checkCommit("a", null, 2, (short) 9, h.nowMs));
@@ -275,7 +277,7 @@ class ConsumerGroupRulesTest {
 
         assertNull(h.group().member("a"));
         h.heartbeat(beat("b", h.group().member("b").epoch()));
-        assertEquals("0-5", h.group().member("b").assigned().get(orders).toString());
+        assertEquals("[0-5]", h.group().member("b").assigned().get(orders).toString());
     }
 
     @Test
@@ -347,7 +349,7 @@ class ConsumerGroupRulesTest {
         h.heartbeat(beat("a", 2));
         h.heartbeat(beat("a", -2).setInstanceId("i"));
         assertEquals(
-                "3-5",
+                "[3-5]",
                 assignment(h.heartbeat(beat("b", 3))).get(orders).toString(),
                 "the partitions that it was revoking are free");
 
@@ -355,7 +357,7 @@ class ConsumerGroupRulesTest {
         h.heartbeat(beat("b", 3));
         h.advance(15_000);
 
-        assertEquals("0-5", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
+        assertEquals("[0-5]", assignment(h.heartbeat(beat("b", 3))).get(orders).toString());
     }
 
     // ---- topics
@@ -369,11 +371,11 @@ class ConsumerGroupRulesTest {
         assertEquals(2, h.group().epoch(), "no member subscribes to that topic");
 
         Uuid later = h.createTopic("later", 2);
-        assertEquals("0-1", assignment(h.heartbeat(beat("a", 2))).get(later).toString());
+        assertEquals("[0-1]", assignment(h.heartbeat(beat("a", 2))).get(later).toString());
         h.growTopic("later", 4);
         ConsumerGroupHeartbeatResponseData grown = h.heartbeat(beat("a", 3));
         assertEquals(4, grown.memberEpoch());
-        assertEquals("0-3", assignment(grown).get(later).toString());
+        assertEquals("[0-3]", assignment(grown).get(later).toString());
         h.deleteTopic("later");
         ConsumerGroupHeartbeatResponseData removed = h.heartbeat(beat("a", 4));
         assertEquals(List.of(orders), List.copyOf(assignment(removed).topics()));
@@ -390,7 +392,7 @@ class ConsumerGroupRulesTest {
         ConsumerGroupHeartbeatResponseData moved = h.heartbeat(owns("a", 2, PartitionSet.EMPTY));
 
         assertEquals(3, moved.memberEpoch());
-        assertEquals("0-1", assignment(moved).get(other).toString());
+        assertEquals("[0-1]", assignment(moved).get(other).toString());
     }
 
     @Test
@@ -415,7 +417,7 @@ class ConsumerGroupRulesTest {
         assertEquals(500, joined.heartbeatIntervalMs());
         h.compute();
         ConsumerGroupHeartbeatResponseData resolved = h.heartbeat(beat("a", joined.memberEpoch()));
-        assertEquals("0-5", assignment(resolved).get(orders).toString());
+        assertEquals("[0-5]", assignment(resolved).get(orders).toString());
 
         h.createTopic("new-c", 1);
         h.createTopic("__orders", 1);
@@ -478,7 +480,7 @@ class ConsumerGroupRulesTest {
             acknowledge("b", chief);
         }
         assertEquals(Set.of(orders), topics(has("a")));
-        assertEquals("0-3", has("b").get(secret).toString(), "all partitions of the topic that a may not describe");
+        assertEquals("[0-3]", has("b").get(secret).toString(), "all partitions of the topic that a may not describe");
 
         h.restart();
         acknowledge("a", clerk);
@@ -486,7 +488,7 @@ class ConsumerGroupRulesTest {
         acknowledge("b", chief);
         acknowledge("a", clerk);
         assertEquals(Set.of(orders), topics(has("a")));
-        assertEquals("0-3", has("b").get(secret).toString());
+        assertEquals("[0-3]", has("b").get(secret).toString());
 
         ofClerk.add("orders-secret");
         h.changeAcls();
@@ -529,8 +531,8 @@ class ConsumerGroupRulesTest {
 
         assertEquals(3, h.group().assignmentEpoch());
         assertEquals(1, b.memberEpoch());
-        assertEquals("0-2", assignment(h.heartbeat(beat("a", 1))).get(orders).toString());
-        assertEquals("3-5", assignment(h.heartbeat(beat("b", 1))).get(orders).toString());
+        assertEquals("[0-2]", assignment(h.heartbeat(beat("a", 1))).get(orders).toString());
+        assertEquals("[3-5]", assignment(h.heartbeat(beat("b", 1))).get(orders).toString());
     }
 
     @Test
@@ -546,11 +548,11 @@ class ConsumerGroupRulesTest {
 
         h.decide(h.computations.poll().compute()); // the assignment for a and b
 
-        assertEquals("0-2", h.group().target("a2").get(orders).toString());
+        assertEquals("[0-2]", h.group().target("a2").get(orders).toString());
         assertTrue(h.group().target("b").isEmpty());
         assertTrue(h.group().target("a").isEmpty());
         h.compute();
-        assertEquals("0-5", h.group().target("a2").get(orders).toString());
+        assertEquals("[0-5]", h.group().target("a2").get(orders).toString());
     }
 
     @Test

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -166,21 +166,18 @@ class ConsumerGroupSimulationTest {
         }
         assertEquals("Stable", h.group().stateName());
         h.image.forEachTopic(topic -> {
-            PartitionRanges owned = PartitionRanges.EMPTY;
+            RangeSet owned = RangeSet.EMPTY;
             boolean subscribed = false;
             for (Client client : clients) {
-                PartitionRanges mine = client.owned.get(topic.id());
+                RangeSet mine = client.owned.get(topic.id());
                 assertFalse(owned.intersects(mine), "owned twice");
-                owned = owned.plus(mine);
+                owned = owned.union(mine);
                 boolean wants =
                         client.topics.contains(topic.name()) || topic.name().matches(client.regex);
                 assertTrue(mine.isEmpty() || wants, "assigned without a subscription");
                 subscribed |= wants;
             }
-            assertEquals(
-                    subscribed ? PartitionRanges.of(0, topic.partitionCount()) : PartitionRanges.EMPTY,
-                    owned,
-                    topic.name());
+            assertEquals(subscribed ? RangeSet.of(0, topic.partitionCount()) : RangeSet.EMPTY, owned, topic.name());
         });
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.braid.broker.group.ClassicMember;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
@@ -18,6 +17,7 @@ import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.scan.PatternSlots;
+import io.braid.protocol.scan.RangeSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the bytes after the version and, in keys, after the type and group id against docs/internals/on-disk-format.md. */
 class ConsumerRecordTest {
     private static final PartitionSet SET =
-            PartitionSet.of(new Uuid(1, 2), PartitionRanges.of(0, 3).plus(PartitionRanges.of(300, 301)));
+            PartitionSet.of(new Uuid(1, 2), RangeSet.of(0, 3).union(RangeSet.of(300, 301)));
     private static final String SET_BYTES = "01" + "0000000000000001" + "0000000000000002" + "02" + "0003" + "a90201";
 
     static Stream<Arguments> records() {

@@ -1,8 +1,8 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.assignment.PartitionList;
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -50,7 +50,7 @@ public final class Requests {
                 response.assignment().topicPartitions()) {
             set = set.plus(PartitionSet.of(
                     topic.topicId(),
-                    PartitionRanges.ofPartitions(
+                    RangeSet.ofPartitions(
                             topic.partitions().stream().mapToInt(p -> p).toArray())));
         }
         return set;

@@ -2,10 +2,10 @@ package io.braid.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignmentInput;
 import io.braid.broker.group.consumer.AssignmentInput.Candidate;
+import io.braid.protocol.scan.RangeSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -35,7 +35,7 @@ class ShareAssignorTest {
     void everyPartitionAndMemberIsUsedEvenly(int members, int a, int b) {
         var slices = assign(members, Map.of(A, a, B, b), Map.of()).values();
         assertThat(slices.stream().reduce(PartitionSet.EMPTY, PartitionSet::plus))
-                .isEqualTo(PartitionSet.of(Map.of(A, PartitionRanges.of(0, a), B, PartitionRanges.of(0, b))));
+                .isEqualTo(PartitionSet.of(Map.of(A, RangeSet.of(0, a), B, RangeSet.of(0, b))));
         var sizes = slices.stream().mapToInt(PartitionSet::size).summaryStatistics();
         assertThat(sizes.getMin()).isPositive().isGreaterThanOrEqualTo(sizes.getMax() - 1);
         assertThat(sizes.getSum()).isEqualTo(Math.max(members, a + b));
@@ -44,7 +44,7 @@ class ShareAssignorTest {
 
     @Test
     void memberGetsThePartitionsOfOneLeader() {
-        assertThat(assign(3, Map.of(A, 9), Map.of()).get("m1").get(A)).isEqualTo(PartitionRanges.ofPartitions(1, 4, 7));
+        assertThat(assign(3, Map.of(A, 9), Map.of()).get("m1").get(A)).isEqualTo(RangeSet.ofPartitions(1, 4, 7));
     }
 
     @Test
@@ -56,7 +56,7 @@ class ShareAssignorTest {
     @Test
     void everyMemberGetsAllPartitionsOfAView() {
         assertThat(assign(4, Map.of(VIEW, 8), Map.of()).values())
-                .containsOnly(PartitionSet.of(Map.of(VIEW, PartitionRanges.of(0, 8))));
+                .containsOnly(PartitionSet.of(Map.of(VIEW, RangeSet.of(0, 8))));
         assertThat(assign(4, Map.of(VIEW, 8, A, 4), Map.of()).values()).allMatch(slice -> slice.size() == 9);
     }
 }

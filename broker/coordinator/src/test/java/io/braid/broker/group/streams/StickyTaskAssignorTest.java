@@ -2,10 +2,10 @@ package io.braid.broker.group.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.assignment.PartitionRanges;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.streams.StickyTaskAssignor.Candidate;
 import io.braid.broker.group.streams.StickyTaskAssignor.Input;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +112,6 @@ class StickyTaskAssignorTest {
     }
 
     private static PartitionSet tasks(int... partitions) {
-        return PartitionSet.of(Tasks.active(0), PartitionRanges.ofPartitions(partitions));
+        return PartitionSet.of(Tasks.active(0), RangeSet.ofPartitions(partitions));
     }
 }

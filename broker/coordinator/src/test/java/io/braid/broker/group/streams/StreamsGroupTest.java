@@ -155,7 +155,7 @@ class StreamsGroupTest {
                         .partitions()
                         .apply(h.core.image)
                         .get(words.id()))
-                .hasToString("0");
+                .hasToString("[0]");
     }
 
     @Test
