@@ -3,7 +3,6 @@ package io.braid.simulation;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.apache.kafka.common.Uuid;
 
 /** The seeded source of all randomness in a run. */
 public final class SeededRandom implements RandomGenerator {
@@ -43,10 +42,6 @@ public final class SeededRandom implements RandomGenerator {
 
     public <T> T pick(List<T> of) {
         return of.get(random.nextInt(of.size()));
-    }
-
-    public Uuid uuid() {
-        return new Uuid(random.nextLong(), random.nextLong() & Long.MAX_VALUE);
     }
 
     @Override

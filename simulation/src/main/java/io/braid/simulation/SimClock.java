@@ -24,10 +24,6 @@ public final class SimClock implements NodeClock {
         return (long) ((offsetUs + timeline.nowUs() * rate) * 1000);
     }
 
-    long nowMs() {
-        return nowNs() / 1_000_000;
-    }
-
     /** Returns the wall-clock time. Machines differ by up to half a second plus their {@link #wallError}. */
     @Override
     public long wallMs() {

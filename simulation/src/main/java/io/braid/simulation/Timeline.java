@@ -54,17 +54,6 @@ public final class Timeline {
         return true;
     }
 
-    /** Runs a task whose caller would swallow exceptions. {@link #step} rethrows the first exception. */
-    void guarded(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            if (failure == null) {
-                failure = e;
-            }
-        }
-    }
-
     /** Returns the number of events that have run. */
     public long steps() {
         return steps;

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * Reads topics from the start, and compares them with the ledger of their originals.
@@ -31,10 +30,8 @@ record CopyReader(Cluster cluster, Ledger ledger, String prefix) {
             return;
         }
         SimProcess reader = cluster.world.spawn("archive-reader", () -> {
-            KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                    cluster.clientSettings("auto.offset.reset", "earliest", "isolation.level", "read_committed"),
-                    new StringDeserializer(),
-                    new StringDeserializer());
+            KafkaConsumer<String, String> consumer =
+                    cluster.kafkaConsumer("auto.offset.reset", "earliest", "isolation.level", "read_committed");
             consumer.assign(left.keySet());
             while (true) {
                 consumer.poll(Duration.ofSeconds(1))

@@ -1,7 +1,6 @@
 package io.braid.simulation.archive;
 
 import io.braid.client.producer.Producer;
-import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
@@ -10,10 +9,7 @@ import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import io.braid.simulation.topics.TopicClient;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /** A topic with large batches that an operator deletes in part, so that objects span several blocks and need rewrites. */
@@ -49,13 +45,7 @@ final class TrimmedTopic {
 
     private void send(Producer<String, String> producer, Write write) {
         producer.send(
-                new ProducerRecord<>(
-                        history.name,
-                        OptionalInt.of(write.partition),
-                        OptionalLong.empty(),
-                        write.key,
-                        write.value,
-                        List.of()),
+                write.toBraid(),
                 (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1));
     }
 
@@ -64,6 +54,6 @@ final class TrimmedTopic {
         long end = history.stored(partition).size();
         long offset = random.between(end / 2, end);
         history.allowDeletion(write -> write.partition == partition && write.offset() < offset);
-        new TopicClient(cluster).deleteRecords(new TopicPartition(history.name, partition), offset);
+        cluster.changes().deleteRecords(new TopicPartition(history.name, partition), offset);
     }
 }

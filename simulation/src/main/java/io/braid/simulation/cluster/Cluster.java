@@ -16,6 +16,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /** The machines of one cluster. Workloads change its public fields before it starts. */
 public final class Cluster {
@@ -117,6 +121,19 @@ public final class Cluster {
         return all;
     }
 
+    /** Creates a consumer in the caller's process; see {@link #clientSettings}. */
+    public KafkaConsumer<String, String> kafkaConsumer(Object... settings) {
+        return new KafkaConsumer<>(clientSettings(settings), new StringDeserializer(), new StringDeserializer());
+    }
+
+    public KafkaProducer<String, String> kafkaProducer(Object... settings) {
+        return new KafkaProducer<>(clientSettings(settings), new StringSerializer(), new StringSerializer());
+    }
+
+    public AdminChanges changes() {
+        return new AdminChanges(world, admin);
+    }
+
     /** Returns the operator's client, for the methods and actions of workloads. */
     public Admin admin() {
         return admin;
@@ -132,11 +149,14 @@ public final class Cluster {
         return image;
     }
 
+    /** Creates a topic before the faults start. */
+    public void createTopic(NewTopic topic) throws Exception {
+        admin.createTopics(List.of(topic)).all().get();
+    }
+
     /** Creates a topic that the writers and readers of all features use. */
     public TopicHistory createSharedTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs)))
-                .all()
-                .get();
+        createTopic(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs));
         return ledger.share(ledger.add(topic, partitions));
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.simulation.cluster;
 
+import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
@@ -16,29 +17,37 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends single requests, on one connection per broker and API. Used by one process. */
 public final class Requests {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
-    private static final List<ApiCatalog> BRAID =
-            List.of(OperatorApis.CATALOG, PageApis.CATALOG, FeedApis.CATALOG, ScanApis.CATALOG, WatchApi.CATALOG);
+    private static final ApiCatalog APIS = catalog();
 
     private final Map<List<Object>, ReconnectingLink> links = new HashMap<>();
-    private EventLoopGroup loops;
 
     /** Returns an API of the client listeners. */
     public static Api api(short key) {
-        return catalog(key).api(key).orElseThrow();
+        return APIS.api(key).orElseThrow();
     }
 
-    private static ApiCatalog catalog(short key) {
-        return BRAID.stream()
-                .filter(catalog -> catalog.api(key).isPresent())
-                .findFirst()
-                .orElseGet(() -> ApiCatalog.builder().kafka(ApiKeys.forId(key)).build());
+    private static ApiCatalog catalog() {
+        ApiCatalog.Builder all = ApiCatalog.builder();
+        Stream.of(ApiKeys.values()).filter(key -> ApiDescriptors.has(key.id)).forEach(all::kafka);
+        Stream.of(OperatorApis.CATALOG, PageApis.CATALOG, FeedApis.CATALOG, ScanApis.CATALOG, WatchApi.CATALOG)
+                .forEach(catalog -> catalog.apis().forEach(all::add));
+        return all.build();
+    }
+
+    /** Opens a connection for any client API in the caller's process. */
+    public static CompletableFuture<ProtocolClient> connect(Machine broker, int port) {
+        SimProcess process = SimProcess.current();
+        EventLoopGroup loops = process.local("requests", () -> process.runtime().eventLoops("requests", 1));
+        return ProtocolClient.connect(broker.host.ip(), port, APIS, loops);
     }
 
     /** Sends a request in its latest version. Returns the response, or empty if none arrives. */
@@ -48,15 +57,11 @@ public final class Requests {
 
     public Optional<ApiMessage> send(Machine broker, int port, ApiMessage request, short version)
             throws InterruptedException {
-        if (loops == null) {
-            loops = SimProcess.current().runtime().eventLoops("requests", 1);
-        }
+
         short key = request.apiKey();
         ReconnectingLink link = links.computeIfAbsent(
                 List.of(broker, port, key),
-                unused -> new ReconnectingLink(
-                        () -> ProtocolClient.connect(broker.host.ip(), port, catalog(key), loops),
-                        ReconnectingLink.Retirement.WHEN_IDLE));
+                unused -> new ReconnectingLink(() -> connect(broker, port), ReconnectingLink.Retirement.WHEN_IDLE));
         try {
             return Optional.of(link.send(key, version, request, TIMEOUT).get());
         } catch (ExecutionException e) {

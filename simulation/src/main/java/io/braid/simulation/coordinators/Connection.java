@@ -3,18 +3,13 @@ package io.braid.simulation.coordinators;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.ApiCatalog;
-import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
-import io.braid.protocol.page.PageApis;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.kernel.SimProcess;
-import io.netty.channel.EventLoopGroup;
+import io.braid.simulation.cluster.Requests;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A blocking connection for raw requests. Used by one thread. */
@@ -31,15 +26,7 @@ final class Connection implements AutoCloseable {
 
     void open(Machine to, int port) throws ExecutionException, InterruptedException {
         close();
-        ApiCatalog.Builder apis = PageApis.addTo(ApiCatalog.builder());
-        ApiKeys.clientApis().stream()
-                .filter(api -> api.name().matches("(OFFSET|SASL|STREAMS)_.*|.*_(GROUPS|TOKEN)"))
-                .forEach(apis::kafka);
-        SimProcess process = SimProcess.current();
-        EventLoopGroup loops =
-                process.local("raw-requests", () -> process.runtime().eventLoops("raw-requests", 1));
-        client = ProtocolClient.connect(to.host.ip(), port, apis.build(), loops, ConnectOptions.DEFAULT)
-                .get();
+        client = Requests.connect(to, port).get();
         broker = to;
     }
 

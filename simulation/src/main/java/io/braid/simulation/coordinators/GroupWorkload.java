@@ -10,10 +10,8 @@ import io.braid.simulation.ledger.Reader;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 
 /** A consumer group that must receive every record while its members join, leave, stall and die. */
@@ -99,13 +97,7 @@ public final class GroupWorkload implements Workload {
     }
 
     private void grow(TopicHistory topic) throws InterruptedException {
-        int count = topic.partitions + 1;
-        var request = Map.of(topic.name, NewPartitions.increaseTo(count));
-        if (world.succeeds(
-                "growing " + topic.name,
-                cluster.admin().createPartitions(request).all())) {
-            topic.partitions = Math.max(topic.partitions, count);
-        }
+        cluster.changes().grow(topic, topic.partitions + 1);
     }
 
     private void reset(SeededRandom random) throws Exception {

@@ -70,9 +70,7 @@ public final class OffsetWorkload implements Workload {
                 new Action("re-create a topic with offsets", 5, unused -> {
                     TopicHistory topic = topics.get(0);
                     topic.topicPartitions().forEach(one -> committer.history.onChange(one, OffsetHistory.NONE, false));
-                    world.succeeds(
-                            "deleting " + topic.name,
-                            cluster.admin().deleteTopics(List.of(topic.name)).all());
+                    cluster.changes().delete(topic.name);
                     new TopicClient(cluster).create(topic.name, topic.partitions, Map.of());
                 }));
     }

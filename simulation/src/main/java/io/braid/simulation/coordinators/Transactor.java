@@ -2,7 +2,6 @@ package io.braid.simulation.coordinators;
 
 import io.braid.client.MemberOffsets;
 import io.braid.client.producer.Producer;
-import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
 import io.braid.client.producer.TransactionalProducer;
 import io.braid.simulation.SeededRandom;
@@ -11,11 +10,8 @@ import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import io.braid.simulation.ledger.Write.Decision;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -23,7 +19,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A transactional producer of Braid or kafka-clients, which enters its records and outcomes in the ledger. */
 final class Transactor {
@@ -55,13 +50,7 @@ final class Transactor {
                 .transactionTimeout(Duration.ofMillis(TIMEOUT_MS))
                 .buildTransactional(id);
         Consumer<Write> send = write -> producer.send(
-                new ProducerRecord<>(
-                        write.topic.name,
-                        OptionalInt.of(write.partition),
-                        OptionalLong.empty(),
-                        write.key,
-                        write.value,
-                        List.of()),
+                write.toBraid(),
                 (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1));
         return new Client(producer::begin, send, producer::sendOffsets, producer::commit, producer::abort);
     }
@@ -69,16 +58,13 @@ final class Transactor {
     @SuppressWarnings({"removal", "FutureReturnValueIgnored"
     }) // No consumer supplies the metadata, and a callback has the result.
     private Client kafka(String id) {
-        KafkaProducer<String, String> producer = new KafkaProducer<>(
-                cluster.clientSettings("transactional.id", id, "transaction.timeout.ms", TIMEOUT_MS),
-                new StringSerializer(),
-                new StringSerializer());
+        KafkaProducer<String, String> producer =
+                cluster.kafkaProducer("transactional.id", id, "transaction.timeout.ms", TIMEOUT_MS);
         producer.initTransactions();
         return new Client(
                 producer::beginTransaction,
                 write -> producer.send(
-                        new org.apache.kafka.clients.producer.ProducerRecord<>(
-                                write.topic.name, write.partition, write.key, write.value),
+                        write.toKafka(),
                         (stored, failure) -> cluster.ledger.onStored(write, failure == null ? stored.offset() : -1)),
                 read -> producer.sendOffsetsToTransaction(read.offsets(), new ConsumerGroupMetadata(read.groupId())),
                 producer::commitTransaction,

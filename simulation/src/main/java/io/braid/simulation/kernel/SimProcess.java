@@ -74,10 +74,6 @@ public final class SimProcess {
         return alive;
     }
 
-    public boolean isPaused() {
-        return paused;
-    }
-
     /** Starts a thread in this process, unless the process is dead. */
     public Thread start(String threadName, Task task) {
         Thread thread = new Thread(

@@ -1,5 +1,6 @@
 package io.braid.simulation.ledger;
 
+import io.braid.client.producer.ProducerRecord;
 import java.util.function.Supplier;
 
 /** One record that a client sent. Its value starts with a number that identifies it. */
@@ -46,6 +47,14 @@ public final class Write {
     /** Returns whether every reader must receive this record. */
     public boolean isOwed() {
         return offset >= 0 && decision.get() == Decision.COMMITTED && !topic.mayDelete(this);
+    }
+
+    public ProducerRecord<String, String> toBraid() {
+        return new ProducerRecord<>(topic.name, partition, key, value);
+    }
+
+    public org.apache.kafka.clients.producer.ProducerRecord<String, String> toKafka() {
+        return new org.apache.kafka.clients.producer.ProducerRecord<>(topic.name, partition, key, value);
     }
 
     @Override

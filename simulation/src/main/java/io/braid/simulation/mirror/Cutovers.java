@@ -17,10 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Checks that a promotion loses nothing that it does not report, and that applications can then use its topics. */
 final class Cutovers {
@@ -161,10 +159,7 @@ final class Cutovers {
                 .topic(partition.topic())
                 .flatMap(TopicImage::mirror)
                 .isEmpty());
-        try (var consumer = new KafkaConsumer<>(
-                standby.clientSettings("group.id", Partitions.GROUP),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        try (var consumer = standby.kafkaConsumer("group.id", Partitions.GROUP)) {
             consumer.assign(List.copyOf(positions.keySet()));
             world.await("the group to resume at " + positions, () -> {
                 if (!positions.isEmpty()) {

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -84,19 +83,13 @@ final class LinkOperator {
         TopicImage copy = standby.image().topic(random.pick(SourceTopics.NAMES)).orElse(null);
         if (copy != null && link().selects(copy.name()) && discard(copy) && random.oneIn(2)) {
             NewTopic local = new NewTopic(copy.name(), Optional.of(1), Optional.empty());
-            world.succeeds(
-                    "create a local " + copy.name(),
-                    standby.admin().createTopics(List.of(local)).all());
+            standby.changes().create(local);
         }
     }
 
     boolean discard(TopicImage copy) throws InterruptedException {
         discarded.add(copy.id());
-        return world.succeeds(
-                "discard " + copy.name(),
-                standby.admin()
-                        .deleteTopics(TopicCollection.ofTopicIds(List.of(copy.id())))
-                        .all());
+        return standby.changes().delete(copy.name(), copy.id());
     }
 
     /** Starts a promotion, and cancels or forces it if it takes too long. */

@@ -18,11 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -133,32 +129,24 @@ final class SourceTopics {
     private boolean create(String name, SeededRandom random) throws InterruptedException {
         NewTopic topic = new NewTopic(name, Optional.of(1 + random.below(2)), Optional.empty());
         topic.configs(Map.of("retention.ms", random.pick(List.of("-1", "864000000"))));
-        return world.succeeds(
-                "create " + name, cluster.admin().createTopics(List.of(topic)).all());
+        return cluster.changes().create(topic);
     }
 
     private boolean recreate(Original topic, SeededRandom random) throws InterruptedException {
         topic.deleted = true;
-        var deletion = cluster.admin().deleteTopics(TopicCollection.ofTopicIds(List.of(topic.id)));
-        return world.succeeds("delete " + topic.name, deletion.all())
-                && (random.oneIn(3) || create(topic.name, random));
+        return cluster.changes().delete(topic.name, topic.id) && (random.oneIn(3) || create(topic.name, random));
     }
 
     private boolean grow(Original topic, SeededRandom random) throws InterruptedException {
         topic.history.partitions += 1 + random.below(2);
-        var request = Map.of(topic.name, NewPartitions.increaseTo(topic.history.partitions));
-        return world.succeeds(
-                "grow " + request, cluster.admin().createPartitions(request).all());
+        return cluster.changes().grow(topic.history, topic.history.partitions);
     }
 
     private boolean deleteRecords(Original topic, SeededRandom random) throws InterruptedException {
         NavigableMap<Long, Write> stored = topic.history.stored(0);
         long start = stored.isEmpty() ? 0 : stored.lastKey() + random.below(2);
         topic.history.allowDeletion(write -> write.partition == 0 && write.offset() < start);
-        var request = Map.of(new TopicPartition(topic.name, 0), RecordsToDelete.beforeOffset(start));
-        boolean done = world.succeeds(
-                "delete records " + request,
-                cluster.admin().deleteRecords(request).all());
+        boolean done = cluster.changes().deleteRecords(new TopicPartition(topic.name, 0), start);
         topic.logStart = done ? start : topic.logStart;
         return done;
     }
@@ -173,29 +161,20 @@ final class SourceTopics {
     /** Changes a topic or a prefix rule. */
     private void configure(SeededRandom random) throws InterruptedException {
         String name = random.pick(random.oneIn(2) ? NAMES : List.of("site.t*", "site.*", "sit*"));
-        var entry = new ConfigEntry(
+        var setting = Map.of(
                 random.pick(List.of("max.message.bytes", "segment.index.bytes")),
                 Long.toString(random.between(1 << 20, 2 << 20)));
-        var change = new AlterConfigOp(entry, random.oneIn(4) ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        world.succeeds(
-                "configure " + name,
-                cluster.admin()
-                        .incrementalAlterConfigs(Map.of(resource, List.of(change)))
-                        .all());
+        var type = random.oneIn(4) ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
+        cluster.changes().configure(new ConfigResource(ConfigResource.Type.TOPIC, name), setting, type);
     }
 
     private void toggleView() throws InterruptedException {
         NewTopic view =
                 new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of(TopicImage.VIEW_OF, "site.t"));
         if (cluster.image().topic(VIEW).isPresent()) {
-            world.succeeds(
-                    "delete " + VIEW,
-                    cluster.admin().deleteTopics(List.of(VIEW)).all());
+            cluster.changes().delete(VIEW);
         } else {
-            world.succeeds(
-                    "create " + VIEW,
-                    cluster.admin().createTopics(List.of(view)).all());
+            cluster.changes().create(view);
         }
     }
 }

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -69,12 +68,7 @@ public final class OperatorWorkload implements Workload {
     private void addPartitions(SeededRandom random) throws InterruptedException {
         TopicHistory topic = random.pick(cluster.ledger.shared());
         int count = cluster.image().topic(topic.name).orElseThrow().partitionCount() + 1 + random.below(3);
-        if (world.succeeds(
-                "grow " + topic.name + " to " + count,
-                cluster.admin()
-                        .createPartitions(Map.of(topic.name, NewPartitions.increaseTo(count)))
-                        .all())) {
-            topic.partitions = Math.max(topic.partitions, count);
+        if (cluster.changes().grow(topic, count)) {
             world.tally.count("shared topics grown");
         }
     }

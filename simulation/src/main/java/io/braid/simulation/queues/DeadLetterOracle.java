@@ -8,7 +8,6 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,13 +16,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Drops some responses to dead letters, and checks that their topic still receives each one once and intact. */
 final class DeadLetterOracle {
@@ -62,21 +59,14 @@ final class DeadLetterOracle {
     /** Starts the reader. The topic either has a small size limit, or is left for the brokers to create. */
     void start() throws Exception {
         if (random.oneIn(2)) {
-            cluster.admin()
-                    .createTopics(List.of(new NewTopic(TOPIC, Optional.of(1), Optional.empty())
-                            .configs(
-                                    Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "500"))))
-                    .all()
-                    .get();
+            cluster.createTopic(new NewTopic(TOPIC, Optional.of(1), Optional.empty())
+                    .configs(Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "500")));
         }
         world.spawn("dead-letters", () -> {
             while (cluster.image().topic(TOPIC).isEmpty()) {
                 Thread.sleep(500);
             }
-            var consumer = new KafkaConsumer<>(
-                    cluster.clientSettings("auto.offset.reset", "earliest"),
-                    new StringDeserializer(),
-                    new StringDeserializer());
+            var consumer = cluster.kafkaConsumer("auto.offset.reset", "earliest");
             consumer.assign(IntStream.range(
                             0, cluster.image().topic(TOPIC).orElseThrow().partitionCount())
                     .mapToObj(index -> new TopicPartition(TOPIC, index))

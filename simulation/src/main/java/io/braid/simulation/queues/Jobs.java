@@ -25,9 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
 /** The topics of three tenants, and a producer whose records have delays. */
@@ -64,10 +62,7 @@ final class Jobs {
     }
 
     private void create(String name, int partitions) throws Exception {
-        cluster.admin()
-                .createTopics(List.of(new NewTopic(PREFIX + name, Optional.of(partitions), Optional.empty())))
-                .all()
-                .get();
+        cluster.createTopic(new NewTopic(PREFIX + name, Optional.of(partitions), Optional.empty()));
         topics.add(cluster.ledger.add(PREFIX + name, partitions));
     }
 
@@ -137,12 +132,7 @@ final class Jobs {
     void addPartitions(SeededRandom choices) throws InterruptedException {
         TopicHistory topic = choices.pick(topics.subList(1, topics.size()));
         int count = topic.partitions + 1 + choices.below(2);
-        if (world.succeeds(
-                "grow " + topic.name,
-                cluster.admin()
-                        .createPartitions(Map.of(topic.name, NewPartitions.increaseTo(count)))
-                        .all())) {
-            topic.partitions = Math.max(topic.partitions, count);
+        if (cluster.changes().grow(topic, count)) {
             grown.add(topic);
         }
     }
@@ -158,13 +148,7 @@ final class Jobs {
 
     private boolean deleteThrough(Write last) throws InterruptedException {
         last.topic.allowDeletion(write -> write.partition == last.partition && write.offset() <= last.offset());
-        return world.succeeds(
-                "delete through " + last,
-                cluster.admin()
-                        .deleteRecords(Map.of(
-                                new TopicPartition(last.topic.name, last.partition),
-                                RecordsToDelete.beforeOffset(last.offset() + 1)))
-                        .all());
+        return cluster.changes().deleteRecords(new TopicPartition(last.topic.name, last.partition), last.offset() + 1);
     }
 
     /** Waits for the producer, and deletes the records that would block their keys beyond the run. */

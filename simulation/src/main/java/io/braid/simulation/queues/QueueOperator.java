@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -42,16 +41,8 @@ final class QueueOperator {
 
     boolean configure(QueueGroup group, Map<String, String> settings) throws InterruptedException {
         settings.forEach(group::beforeChange);
-        List<AlterConfigOp> changes = settings.entrySet().stream()
-                .map(entry ->
-                        new AlterConfigOp(new ConfigEntry(entry.getKey(), entry.getValue()), AlterConfigOp.OpType.SET))
-                .toList();
-        return world.succeeds(
-                "configure " + group.name + " " + settings,
-                cluster.admin()
-                        .incrementalAlterConfigs(
-                                Map.of(new ConfigResource(ConfigResource.Type.GROUP, group.name), changes))
-                        .all());
+        var resource = new ConfigResource(ConfigResource.Type.GROUP, group.name);
+        return cluster.changes().configure(resource, settings, AlterConfigOp.OpType.SET);
     }
 
     void inspect(QueueGroup group, SeededRandom random) throws InterruptedException {

@@ -64,11 +64,8 @@ public final class QueueWorkload implements Workload {
         deadLetters.start();
         // Only one group reads the shared topics, and in large deliveries, because they have most of the records.
         List<TopicHistory> shared = cluster.ledger.shared();
-        cluster.admin()
-                .createTopics(List.of(new NewTopic(VIEW, Optional.empty(), Optional.empty())
-                        .configs(Map.of("view.of", viewsShared ? "app." : Jobs.PREFIX))))
-                .all()
-                .get();
+        cluster.createTopic(new NewTopic(VIEW, Optional.empty(), Optional.empty())
+                .configs(Map.of("view.of", viewsShared ? "app." : Jobs.PREFIX)));
         add("queue.view", viewsShared ? shared : jobs.topics, Optional.of(VIEW));
         add(
                 "queue.topics",

@@ -81,8 +81,7 @@ public final class ConditionWorkload implements Workload {
     private OptionalLong append(Producer<String, String> producer, long expected, List<Write> batch) throws Exception {
         try {
             var stored = producer.sendIfEndIs(
-                            expected,
-                            batch.stream().map(SharedProducer::recordOf).toList())
+                            expected, batch.stream().map(Write::toBraid).toList())
                     .get();
             for (int i = 0; i < batch.size(); i++) {
                 cluster.ledger.onStored(batch.get(i), stored.get(i).offset());

@@ -2,7 +2,6 @@ package io.braid.simulation.records;
 
 import io.braid.client.producer.CompressionCodec;
 import io.braid.client.producer.Producer;
-import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
@@ -11,12 +10,8 @@ import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes to the shared topics with Braid's or Kafka's idempotent producer. The seed selects the client and the codec. */
 final class SharedProducer {
@@ -41,36 +36,24 @@ final class SharedProducer {
         process = world.spawn(name, random.oneIn(3) ? this::runKafka : this::runBraid);
     }
 
-    static ProducerRecord<String, String> recordOf(Write write) {
-        return new ProducerRecord<>(
-                write.topic.name,
-                OptionalInt.of(write.partition),
-                OptionalLong.empty(),
-                write.key,
-                write.value,
-                List.of());
-    }
-
     private void runBraid() throws InterruptedException {
         world.log("uses Braid's client with " + codec);
         try (var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string())
                 .compression(codec)
                 .build()) {
             keepWriting(write -> producer.send(
-                    recordOf(write), (stored, failure) -> onResult(write, failure, () -> stored.offset())));
+                    write.toBraid(), (stored, failure) -> onResult(write, failure, () -> stored.offset())));
             producer.flush();
         }
     }
 
     private void runKafka() throws InterruptedException {
         world.log("uses Kafka's client with " + codec);
-        var settings = cluster.clientSettings(
+        var producer = cluster.kafkaProducer(
                 "bootstrap.servers", bootstrap, "compression.type", codec.name().toLowerCase(Locale.ROOT));
-        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         keepWriting(write -> {
-            var record = new org.apache.kafka.clients.producer.ProducerRecord<>(
-                    write.topic.name, write.partition, write.key, write.value);
-            var unused = producer.send(record, (stored, failure) -> onResult(write, failure, () -> stored.offset()));
+            var unused = producer.send(
+                    write.toKafka(), (stored, failure) -> onResult(write, failure, () -> stored.offset()));
         });
         producer.flush();
     }

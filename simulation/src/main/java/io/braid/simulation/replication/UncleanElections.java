@@ -15,7 +15,6 @@ import java.util.List;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Gives up committed records of one topic through unclean elections. Its replicas must still converge. */
 public final class UncleanElections implements Workload {
@@ -39,13 +38,9 @@ public final class UncleanElections implements Workload {
             return;
         }
         // Its replication factor gives the topic a separate pool.
-        cluster.admin()
-                .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 2)))
-                .all()
-                .get();
+        cluster.createTopic(new NewTopic(TOPIC, 1, (short) 2));
         world.spawn("lossy-producer", () -> {
-            KafkaProducer<String, String> producer = new KafkaProducer<>(
-                    cluster.clientSettings("acks", "1"), new StringSerializer(), new StringSerializer());
+            KafkaProducer<String, String> producer = cluster.kafkaProducer("acks", "1");
             while (world.isWriting()) {
                 var unused = producer.send(new ProducerRecord<>(TOPIC, "x".repeat(5_000)));
                 Thread.sleep(200);

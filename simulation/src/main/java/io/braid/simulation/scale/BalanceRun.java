@@ -6,6 +6,7 @@ import io.braid.controller.balance.Remedy;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ final class BalanceRun {
 
     Map<String, Object> run() {
         skew();
-        Map<String, Object> line = ResultFields.of("measure", "balance");
+        Map<String, Object> line = Fields.of("measure", "balance");
         line.putAll(size.withClients(0).describe());
         line.put("hotPartitions", cluster.hot.size());
         describe(line, "Before");

@@ -1,6 +1,7 @@
 package io.braid.simulation.scale;
 
 import io.braid.image.ClusterImage;
+import io.braid.protocol.json.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,16 +53,15 @@ record ChangeSet(Scenario scenario, ClusterImage before, List<Change> changes, S
             commands.merge(change.command().getClass().getSimpleName(), 1, Integer::sum);
             change.records().forEach(record -> kinds.merge(record.getClass().getSimpleName(), 1, Integer::sum));
         }
-        Map<String, Object> figures = ResultFields.of(
-                "happening", scenario.id(),
-                "raftEntries", changes.size(),
-                "raftBytes", entryBytes,
-                "records", records(),
-                "deltaBytes", deltaBytes(),
-                "applyMs", ResultFields.rounded(appliedNs / 1e6),
-                "applyAllocatedBytes", allocated,
-                "commandsByKind", commands,
-                "recordsByKind", kinds);
+        Map<String, Object> figures = Fields.of("happening", scenario.id())
+                .with("raftEntries", changes.size())
+                .with("raftBytes", entryBytes)
+                .with("records", records())
+                .with("deltaBytes", deltaBytes())
+                .with("applyMs", ResultFields.rounded(appliedNs / 1e6))
+                .with("applyAllocatedBytes", allocated)
+                .with("commandsByKind", commands)
+                .with("recordsByKind", kinds);
         if (scenario == Scenario.ROLLING_RESTART) {
             int restarted = Scenario.restarts(size);
             figures.put("brokersRestarted", restarted);

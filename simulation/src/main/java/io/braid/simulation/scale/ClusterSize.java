@@ -1,5 +1,6 @@
 package io.braid.simulation.scale;
 
+import io.braid.protocol.json.Fields;
 import java.util.Map;
 
 /**
@@ -56,12 +57,11 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
 
     /** Returns the fields for a result line. */
     Map<String, Object> describe() {
-        return ResultFields.of(
-                "brokers", brokers,
-                "topics", topics,
-                "partitions", partitions,
-                "shards", shards,
-                "replicationFactor", replicationFactor(),
-                "clients", clients);
+        return Fields.of("brokers", brokers)
+                .with("topics", topics)
+                .with("partitions", partitions)
+                .with("shards", shards)
+                .with("replicationFactor", replicationFactor())
+                .with("clients", clients);
     }
 }

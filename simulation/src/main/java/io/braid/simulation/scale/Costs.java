@@ -1,5 +1,6 @@
 package io.braid.simulation.scale;
 
+import io.braid.protocol.json.Fields;
 import java.util.Map;
 
 /**
@@ -42,7 +43,7 @@ record Costs(
         }
 
         private Map<String, Object> describe() {
-            return ResultFields.of("fixedNs", ResultFields.rounded(fixedNs), "eachNs", ResultFields.rounded(eachNs));
+            return Fields.of("fixedNs", ResultFields.rounded(fixedNs)).with("eachNs", ResultFields.rounded(eachNs));
         }
     }
 
@@ -60,16 +61,15 @@ record Costs(
             3_000);
 
     Map<String, Object> describe() {
-        return ResultFields.of(
-                "messageNs", messageNs,
-                "raftEntryNs", raftEntryNs,
-                "command", command.describe(),
-                "feedNs", feedNs,
-                "encodeByByte", encode.describe(),
-                "applyByRecord", apply.describe(),
-                "differenceByRecord", difference.describe(),
-                "watchByByte", watch.describe(),
-                "routeByByte", route.describe(),
-                "heartbeatNs", heartbeatNs);
+        return Fields.of("messageNs", messageNs)
+                .with("raftEntryNs", raftEntryNs)
+                .with("command", command.describe())
+                .with("feedNs", feedNs)
+                .with("encodeByByte", encode.describe())
+                .with("applyByRecord", apply.describe())
+                .with("differenceByRecord", difference.describe())
+                .with("watchByByte", watch.describe())
+                .with("routeByByte", route.describe())
+                .with("heartbeatNs", heartbeatNs);
     }
 }

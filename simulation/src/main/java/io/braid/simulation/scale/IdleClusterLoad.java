@@ -1,5 +1,6 @@
 package io.braid.simulation.scale;
 
+import io.braid.protocol.json.Fields;
 import io.braid.quorum.message.BrokerHeartbeatRequest;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
@@ -35,11 +36,10 @@ final class IdleClusterLoad {
         double polls = POLLS_PER_SECOND * size.brokers();
         double cpuNs = heartbeats * (2 * costs.messageNs() + costs.heartbeatNs())
                 + polls * (2 * costs.messageNs() + costs.feedNs());
-        return ResultFields.of(
-                "heartbeatsPerSecond", heartbeats,
-                "pollsPerSecond", ResultFields.rounded(polls),
-                "bytesPerSecond", Math.round(heartbeats * heartbeat + polls * poll),
-                "cpuSecondsPerSecond", ResultFields.rounded(cpuNs / 1e9));
+        return Fields.of("heartbeatsPerSecond", heartbeats)
+                .with("pollsPerSecond", ResultFields.rounded(polls))
+                .with("bytesPerSecond", Math.round(heartbeats * heartbeat + polls * poll))
+                .with("cpuSecondsPerSecond", ResultFields.rounded(cpuNs / 1e9));
     }
 
     private static long bytes(int ofBoth) {

@@ -1,25 +1,10 @@
 package io.braid.simulation.scale;
 
+import io.braid.protocol.json.Fields;
 import java.util.Map;
 
 /** The result of propagating a set of changes with one strategy. */
-final class PropagationResult {
-    private final Propagation world;
-    private final Dissemination way;
-
-    PropagationResult(Propagation world, Dissemination way) {
-        this.world = world;
-        this.way = way;
-    }
-
-    DelaySamples brokerDelays() {
-        return world.brokerDelays();
-    }
-
-    DelaySamples clientDelays() {
-        return world.clientDelays();
-    }
-
+record PropagationResult(Propagation world, Dissemination way) {
     /**
      * Returns the result line. A delay runs from the commit of a change until its arrival at a broker or a notified
      * client.
@@ -33,10 +18,10 @@ final class PropagationResult {
         long busyNs = leader.busyNs(Host.Worker.RAFT)
                 + leader.busyNs(Host.Worker.METADATA)
                 + leader.busyNs(Host.Worker.NETWORK);
-        Map<String, Object> figures = ResultFields.of(
-                "happening", world.wave().scenario().id(),
-                "way", way.name(),
-                "brokersReached", world.followers().size());
+        Map<String, Object> figures = Fields.of(
+                        "happening", world.wave().scenario().id())
+                .with("way", way.name())
+                .with("brokersReached", world.followers().size());
         world.brokerDelays().describe("broker", figures);
         world.clientDelays().describe("client", figures);
         figures.put("clientAnswers", world.clientResponses());

@@ -1,5 +1,6 @@
 package io.braid.simulation.scale;
 
+import io.braid.protocol.json.Fields;
 import io.braid.simulation.SeededRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +56,7 @@ final class ScaleRun {
         Metadata metadata = created[0];
         line(
                 "making",
-                ResultFields.of("makeMs", making.ns() / 1_000_000, "makeAllocatedBytes", making.allocatedBytes()));
+                Fields.of("makeMs", making.ns() / 1_000_000).with("makeAllocatedBytes", making.allocatedBytes()));
         Population population = Population.of(size, new SeededRandom(seed));
         Costs costs =
                 plan.costs() == CostsFrom.STATED ? Costs.STATED : new CostMeasurement(metadata, population).measure();

@@ -5,6 +5,7 @@ import io.braid.controller.MetadataState;
 import io.braid.controller.SnapshotCodec;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.DurableFiles;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.SnapshotFiles;
 import io.braid.quorum.TopicStore;
@@ -48,18 +49,17 @@ final class SizeMeasurements {
         });
         Measured loading = Measured.of(REPETITIONS, () -> decoded(chunks));
         Measured[] file = file();
-        return ResultFields.of(
-                "imageHeapBytes", heap,
-                "imageHeapBytesPerTopic", heap / size.topics(),
-                "snapshotBytes", bytes,
-                "snapshotEncodeMs", ResultFields.rounded(writing.ns() / 1e6),
-                "snapshotEncodeAllocatedBytes", writing.allocatedBytes(),
-                "snapshotDecodeMs", ResultFields.rounded(loading.ns() / 1e6),
-                "snapshotDecodeAllocatedBytes", loading.allocatedBytes(),
-                "snapshotFileWriteMs", ResultFields.rounded(file[0].ns() / 1e6),
-                "snapshotFileReadMs", ResultFields.rounded(file[1].ns() / 1e6),
-                "snapshotToAllBrokersBytes", bytes * size.brokers(),
-                "snapshotToAllBrokersMs", ResultFields.rounded(links.wireNs(bytes) * size.brokers() / 1e6));
+        return Fields.of("imageHeapBytes", heap)
+                .with("imageHeapBytesPerTopic", heap / size.topics())
+                .with("snapshotBytes", bytes)
+                .with("snapshotEncodeMs", ResultFields.rounded(writing.ns() / 1e6))
+                .with("snapshotEncodeAllocatedBytes", writing.allocatedBytes())
+                .with("snapshotDecodeMs", ResultFields.rounded(loading.ns() / 1e6))
+                .with("snapshotDecodeAllocatedBytes", loading.allocatedBytes())
+                .with("snapshotFileWriteMs", ResultFields.rounded(file[0].ns() / 1e6))
+                .with("snapshotFileReadMs", ResultFields.rounded(file[1].ns() / 1e6))
+                .with("snapshotToAllBrokersBytes", bytes * size.brokers())
+                .with("snapshotToAllBrokersMs", ResultFields.rounded(links.wireNs(bytes) * size.brokers() / 1e6));
     }
 
     private static MetadataState decoded(List<byte[]> chunks) {
@@ -113,16 +113,15 @@ final class SizeMeasurements {
         long partitions = subscription.topics().stream()
                 .mapToLong(name -> image.topic(name).orElseThrow().partitionCount())
                 .sum();
-        return ResultFields.of(
-                "what", description,
-                "topicsWatched", subscription.topics().size(),
-                "partitionsWatched", partitions,
-                "answerBytes", response.remaining(),
-                "answerUs", ResultFields.rounded(responding.us()),
-                "answerAllocatedBytes", responding.allocatedBytes(),
-                "routeUs", ResultFields.rounded(applying.us()),
-                "clientHeapBytes", heap,
-                "allClientsHeapBytes", heap * size.clients());
+        return Fields.of("what", description)
+                .with("topicsWatched", subscription.topics().size())
+                .with("partitionsWatched", partitions)
+                .with("answerBytes", response.remaining())
+                .with("answerUs", ResultFields.rounded(responding.us()))
+                .with("answerAllocatedBytes", responding.allocatedBytes())
+                .with("routeUs", ResultFields.rounded(applying.us()))
+                .with("clientHeapBytes", heap)
+                .with("allClientsHeapBytes", heap * size.clients());
     }
 
     /** Picks random topics from the initial ones. */

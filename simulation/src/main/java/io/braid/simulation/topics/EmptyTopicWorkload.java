@@ -96,7 +96,7 @@ public final class EmptyTopicWorkload implements Workload {
             Thread.sleep(ROUNDS_MS);
             checkExists(partition);
             written.put(partition, false);
-            if (client.deleteRecords(partition, 1)) {
+            if (cluster.changes().deleteRecords(partition, 1)) {
                 written.remove(partition);
             }
         }

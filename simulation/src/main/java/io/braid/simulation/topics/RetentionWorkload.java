@@ -131,7 +131,7 @@ public final class RetentionWorkload implements Workload {
     private void deleteRecords(TopicHistory topic, int index, long below) throws InterruptedException {
         topic.allowDeletion(write -> write.partition == index && write.offset() < below);
         TopicPartition partition = new TopicPartition(topic.name, index);
-        if (client.deleteRecords(partition, below)) {
+        if (cluster.changes().deleteRecords(partition, below)) {
             confirmedStarts.merge(partition, below, Math::max);
             world.tally.count("log starts advanced by DeleteRecords");
         }

@@ -1,25 +1,21 @@
 package io.braid.simulation.topics;
 
 import io.braid.broker.operations.RequestSender;
-import io.braid.broker.operator.OperatorApis;
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
 import io.braid.image.TopicImage;
-import io.braid.protocol.ApiCatalog;
-import io.braid.protocol.network.ConnectOptions;
-import io.braid.protocol.network.ProtocolClient;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Reader;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,16 +24,12 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Blocking operations on topics, for the threads of the operator's process. */
 public record TopicClient(Cluster cluster) {
@@ -48,9 +40,7 @@ public record TopicClient(Cluster cluster) {
     public TopicImage create(String name, int partitions, Map<String, String> configs) throws Exception {
         NewTopic topic = new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(configs);
         cluster.world.await("the creation of " + name, () -> {
-            cluster.world.succeeds(
-                    "create " + name,
-                    cluster.admin().createTopics(List.of(topic)).all());
+            cluster.changes().create(topic);
             return cluster.image().topic(name).isPresent();
         });
         return cluster.image().topic(name).orElseThrow();
@@ -62,20 +52,7 @@ public record TopicClient(Cluster cluster) {
     }
 
     boolean set(ConfigResource resource, String key, Object value) throws InterruptedException {
-        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(key, value.toString()), AlterConfigOp.OpType.SET);
-        return cluster.world.succeeds(
-                "set " + key + "=" + value + " on " + resource,
-                cluster.admin()
-                        .incrementalAlterConfigs(Map.of(resource, List.of(change)))
-                        .all());
-    }
-
-    public boolean deleteRecords(TopicPartition partition, long below) throws InterruptedException {
-        return cluster.world.succeeds(
-                "delete " + partition + " below " + below,
-                cluster.admin()
-                        .deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(below)))
-                        .all());
+        return cluster.changes().configure(resource, Map.of(key, value.toString()), AlterConfigOp.OpType.SET);
     }
 
     /** Returns the partitions that the newest metadata shows. */
@@ -92,7 +69,7 @@ public record TopicClient(Cluster cluster) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         SimProcess reader = cluster.world.spawn("topic-reader", () -> {
             KafkaConsumer<String, String> consumer =
-                    consumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", 100);
+                    cluster.kafkaConsumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", 100);
             consumer.assign(partitions);
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 while (consumer.position(partition) < end) {
@@ -121,12 +98,6 @@ public record TopicClient(Cluster cluster) {
         return writes;
     }
 
-    /** Creates a consumer in the caller's process, which may be any. */
-    public KafkaConsumer<String, String> consumer(Object... settings) {
-        return new KafkaConsumer<>(
-                cluster.clientSettings(settings), new StringDeserializer(), new StringDeserializer());
-    }
-
     /** Like {@link World#awaitNone}, for a check that reads entire topics. */
     public void awaitReads(Callable<List<String>> missing) throws Exception {
         cluster.world.awaitNone(() -> {
@@ -152,15 +123,7 @@ public record TopicClient(Cluster cluster) {
     }
 
     public static RequestSender sender(Machine broker) {
-        SimProcess process = SimProcess.current();
-        EventLoopGroup loops =
-                process.local("topic-requests", () -> process.runtime().eventLoops("topic-requests", 1));
-        ApiCatalog.Builder apis = ApiCatalog.builder().kafka(ApiKeys.PRODUCE).kafka(ApiKeys.LIST_OFFSETS);
-        OperatorApis.CATALOG.apis().stream()
-                .filter(api -> api.key() >= ApiCatalog.FIRST_VENDOR_KEY)
-                .forEach(apis::add);
-        return (request, version) -> ProtocolClient.connect(
-                        broker.host.ip(), 9092, apis.build(), loops, ConnectOptions.DEFAULT)
+        return (request, version) -> Requests.connect(broker, 9092)
                 .thenCompose(client -> client.send(request.apiKey(), (short) version, request, TIMEOUT)
                         .whenComplete((response, failure) -> client.close()));
     }

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 
 /** Creates topics, writes to them immediately, deletes them while a producer writes, and reuses their names. */
@@ -102,11 +101,7 @@ public final class TopicWorkload implements Workload {
             Optional<Uuid> id = cluster.image().topic(name).map(TopicImage::id);
             if (id.isPresent()) {
                 deleted.add(id.get());
-                world.succeeds(
-                        "delete " + name,
-                        cluster.admin()
-                                .deleteTopics(TopicCollection.ofTopicIds(List.of(id.get())))
-                                .all());
+                cluster.changes().delete(name, id.get());
             }
             return cluster.image().topic(name).isEmpty()
                     && cluster.machines.stream()

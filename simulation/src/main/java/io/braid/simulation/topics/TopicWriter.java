@@ -9,14 +9,11 @@ import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** An idempotent producer with a random codec, which sends bursts of records on request. */
 public final class TopicWriter {
@@ -78,7 +75,7 @@ public final class TopicWriter {
     }
 
     private void produce() throws InterruptedException {
-        Map<String, Object> settings = cluster.clientSettings(
+        var producer = cluster.kafkaProducer(
                 "compression.type",
                 random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
                 "batch.size",
@@ -87,8 +84,6 @@ public final class TopicWriter {
                 1,
                 "request.timeout.ms",
                 5_000);
-        KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
         while (true) {
             Write write = queue.take();
             var record = new ProducerRecord<>(

@@ -69,8 +69,8 @@ public final class ViewWorkload implements Workload {
     }
 
     private void follow() throws InterruptedException {
-        var consumer =
-                client.consumer("group.id", GROUP, "isolation.level", "read_committed", "metadata.max.age.ms", 3_000);
+        var consumer = cluster.kafkaConsumer(
+                "group.id", GROUP, "isolation.level", "read_committed", "metadata.max.age.ms", 3_000);
         consumer.subscribe(List.of(VIEW));
         while (true) {
             // A rebalance between two polls may rewind the consumer.
@@ -101,7 +101,7 @@ public final class ViewWorkload implements Workload {
 
     private void seek(SeededRandom random) {
         boolean committed = random.oneIn(2);
-        var consumer = client.consumer(
+        var consumer = cluster.kafkaConsumer(
                 "isolation.level",
                 committed ? "read_committed" : "read_uncommitted",
                 "auto.offset.reset",

@@ -71,11 +71,11 @@ class ScaleRunTest {
         PropagationResult gossip = spread(Scenario.RACK_LOSS, 5, world -> new GossipDissemination(world, 3, false));
 
         int changesTimesLive = 3 * 9;
-        assertThat(pull.brokerDelays().count()).isEqualTo(changesTimesLive);
-        assertThat(gossip.brokerDelays().count()).isEqualTo(changesTimesLive);
-        assertThat(pull.brokerDelays().ms(0.01)).isPositive();
-        assertThat(gossip.brokerDelays().ms(0.01)).isPositive();
-        assertThat(pull.clientDelays().ms(0.01)).isPositive();
+        assertThat(pull.world().brokerDelays().count()).isEqualTo(changesTimesLive);
+        assertThat(gossip.world().brokerDelays().count()).isEqualTo(changesTimesLive);
+        assertThat(pull.world().brokerDelays().ms(0.01)).isPositive();
+        assertThat(gossip.world().brokerDelays().ms(0.01)).isPositive();
+        assertThat(pull.world().clientDelays().ms(0.01)).isPositive();
     }
 
     /** With a fan-out of one, the leader initially sends one change in four only to a dead broker. */
@@ -85,7 +85,9 @@ class ScaleRunTest {
             PropagationResult gossip =
                     spread(Scenario.RACK_LOSS, seed, world -> new GossipDissemination(world, 1, false));
 
-            assertThat(gossip.brokerDelays().count()).as("seed %d", seed).isEqualTo(3 * 9);
+            assertThat(gossip.world().brokerDelays().count())
+                    .as("seed %d", seed)
+                    .isEqualTo(3 * 9);
         }
     }
 
