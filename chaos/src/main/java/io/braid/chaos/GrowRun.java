@@ -73,7 +73,7 @@ final class GrowRun extends ScenarioRun {
     CheckReport run() throws IOException, InterruptedException {
         CheckReport report = super.run();
         PhaseLatencies latencies = new PhaseLatencies();
-        HistoryFile.read(plan.history(), latencies);
+        HistoryFile.forEach(plan.history(), latencies);
         for (String phase : List.of(BEFORE, DURING, AFTER)) {
             about.put("produce-p50-ms-" + phase, latencies.quantileMs(phase, 0.5));
             about.put("produce-p99-ms-" + phase, latencies.quantileMs(phase, 0.99));

@@ -1,16 +1,16 @@
 package io.braid.chaos.check;
 
 import io.braid.chaos.history.Op;
-import io.braid.chaos.history.OpVisitor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Send latencies per phase of a run. A fault note starts and names a phase. Sends before the first phase are ignored.
  */
-public final class PhaseLatencies implements OpVisitor {
+public final class PhaseLatencies implements Consumer<Op> {
     private record Phase(String name, long beganMs) {}
 
     private final List<Phase> phases = new ArrayList<>();
@@ -24,7 +24,15 @@ public final class PhaseLatencies implements OpVisitor {
     }
 
     @Override
-    public void onSend(Op.Send send) {
+    public void accept(Op op) {
+        if (op instanceof Op.Send send) {
+            onSend(send);
+        } else if (op instanceof Op.Note note) {
+            onNote(note);
+        }
+    }
+
+    private void onSend(Op.Send send) {
         for (int i = phases.size() - 1;
                 i >= 0;
                 i--) { // Use the send time, because a send that one phase delays may complete in the next.
@@ -35,32 +43,10 @@ public final class PhaseLatencies implements OpVisitor {
         }
     }
 
-    @Override
-    public void onNote(Op.Note note) {
+    private void onNote(Op.Note note) {
         if (note.kind() == Op.Note.Kind.FAULT) {
             phases.add(new Phase(note.text(), note.atMs()));
             latencies.putIfAbsent(note.text(), new ArrayList<>());
         }
     }
-
-    @Override
-    public void onPoll(Op.Poll poll) {}
-
-    @Override
-    public void onAssign(Op.Assign assign) {}
-
-    @Override
-    public void onCommit(Op.Commit commit) {}
-
-    @Override
-    public void onTransaction(Op.Transaction transaction) {}
-
-    @Override
-    public void onFound(Op.Found found) {}
-
-    @Override
-    public void onEnd(Op.End end) {}
-
-    @Override
-    public void onEvent(Op.Event event) {}
 }

@@ -1,6 +1,5 @@
 package io.braid.chaos.cluster;
 
-import io.braid.perf.measure.Commands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,11 +50,7 @@ public final class Balance {
     private String run(List<String> arguments) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--bootstrap", cluster.bootstrap()));
-        Commands.Outcome outcome = cluster.braid(all, TIMEOUT);
-        if (!outcome.ok()) {
-            throw new IOException("braid " + String.join(" ", arguments) + ": " + outcome.output());
-        }
-        return outcome.output();
+        return cluster.braid(all, TIMEOUT).orThrow("braid " + String.join(" ", arguments));
     }
 
     private static long number(String json, String name) throws IOException {

@@ -4,6 +4,7 @@ import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
+import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,10 +193,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
     }
 
     private static void requireSuccess(Commands.Outcome outcome, String... command) throws IOException {
-        if (!outcome.ok()) {
-            throw new IOException("braid " + String.join(" ", command) + " exited with " + outcome.status() + ": "
-                    + outcome.output());
-        }
+        outcome.orThrow("braid " + String.join(" ", command) + " exited with " + outcome.status());
     }
 
     /**

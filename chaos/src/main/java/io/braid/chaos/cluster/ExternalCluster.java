@@ -76,8 +76,6 @@ public final class ExternalCluster implements NodeCluster {
     private static void run(String command, int node) throws IOException, InterruptedException {
         String line = command.replace("{}", Integer.toString(node));
         Commands.Outcome outcome = Commands.run(COMMAND, List.of("sh", "-c", line), Map.of());
-        if (!outcome.ok()) {
-            throw new IOException("'" + line + "' exited with " + outcome.status() + ": " + outcome.output());
-        }
+        outcome.orThrow("'" + line + "' exited with " + outcome.status());
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.chaos.cluster;
 
+import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Routes node traffic through proxies. A node's listeners bind to 127.0.1.ID, and each has a proxy on the same port at
@@ -15,7 +17,7 @@ import java.util.Map;
 final class Proxies implements AutoCloseable {
     private final Links links = new Links();
     private final Map<Integer, List<LinkProxy>> proxies = new HashMap<>();
-    private final Map<Integer, Long> pids = new HashMap<>();
+    private final Map<Integer, Long> pids = new ConcurrentHashMap<>();
 
     /** Returns the address to which a node's listeners bind. */
     static String host(int node) {
@@ -35,14 +37,12 @@ final class Proxies implements AutoCloseable {
                         node,
                         new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port),
                         new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) node}), port),
-                        this::owner));
+                        (local, remote) -> owner(local, remote, pids)));
     }
 
     /** Records a node's process id, which identifies its connections. */
     void launched(int node, long pid) {
-        synchronized (pids) {
-            pids.put(node, pid);
-        }
+        pids.put(node, pid);
     }
 
     /** Closes all connections between two nodes. */
@@ -56,11 +56,9 @@ final class Proxies implements AutoCloseable {
         proxies.values().forEach(each -> each.forEach(LinkProxy::close));
     }
 
-    private int owner(int localPort, int remotePort) {
-        Map<Integer, Long> now;
-        synchronized (pids) {
-            now = new HashMap<>(pids);
-        }
-        return SocketOwners.find(localPort, remotePort, now);
+    /** Returns the node that owns a connection, or {@link Links#CLIENTS}. */
+    static int owner(int localPort, int remotePort, Map<Integer, Long> pids) {
+        return SocketOwners.find(localPort, remotePort, pids.keySet().stream(), pids::get)
+                .orElse(Links.CLIENTS);
     }
 }

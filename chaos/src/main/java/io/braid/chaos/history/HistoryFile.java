@@ -69,11 +69,6 @@ public final class HistoryFile implements AutoCloseable {
         out.close();
     }
 
-    /** Passes every operation in a file to the visitor. */
-    public static void read(Path file, OpVisitor visitor) throws IOException {
-        forEach(file, op -> op.to(visitor));
-    }
-
     /** Returns the events of one process. Parses only the lines that mention it. */
     public static List<Op.Event> events(Path file, String process) throws IOException {
         try (Stream<String> lines = Files.lines(file)) {

@@ -1,6 +1,7 @@
 package io.braid.chaos.history;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class HistoryFormat {
     public static String line(Op op) {
         Line line = new Line();
         op.to(line);
-        return line.out.append('}').toString();
+        return Json.of(line.fields);
     }
 
     /**
@@ -113,120 +114,89 @@ public final class HistoryFormat {
 
     /** Writes one operation. */
     private static final class Line implements OpVisitor {
-        private final StringBuilder out = new StringBuilder(120);
+        private final Fields fields = new Fields();
 
         @Override
         public void onSend(Op.Send send) {
-            begin("send", send.atMs()).number("s", send.sentMs()).text("p", send.process());
-            number("k", send.partition()).text("v", Value.text(send.value()));
-            text("r", send.outcome().text());
-            if (send.outcome() == Outcome.OK) {
-                number("o", send.offset());
-            } else {
-                text("e", send.error());
-            }
+            begin("send", send)
+                    .with("s", send.sentMs())
+                    .with("p", send.process())
+                    .with("k", send.partition())
+                    .with("v", Value.text(send.value()))
+                    .with("r", send.outcome().text())
+                    .withIf(send.outcome() == Outcome.OK, "o", send.offset())
+                    .withIf(send.outcome() != Outcome.OK, "e", send.error());
         }
 
         @Override
         public void onPoll(Op.Poll poll) {
-            begin("poll", poll.atMs()).text("p", poll.process()).number("n", poll.poll());
-            number("k", poll.partition()).number("o", poll.offset()).values(poll.values());
+            begin("poll", poll)
+                    .with("p", poll.process())
+                    .with("n", poll.poll())
+                    .with("k", poll.partition())
+                    .with("o", poll.offset())
+                    .with("v", poll.values().stream().map(Value::text));
         }
 
         @Override
         public void onTransaction(Op.Transaction transaction) {
-            begin("transaction", transaction.atMs())
-                    .number("s", transaction.sentMs())
-                    .text("p", transaction.process())
-                    .text("v", Value.text(transaction.value()));
-            out.append(",\"l\":[")
-                    .append(transaction.partitions().stream()
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(",")))
-                    .append(']');
-            text("r", transaction.outcome().text()).text("e", transaction.error());
+            begin("transaction", transaction)
+                    .with("s", transaction.sentMs())
+                    .with("p", transaction.process())
+                    .with("v", Value.text(transaction.value()))
+                    .with("l", transaction.partitions())
+                    .with("r", transaction.outcome().text())
+                    .with("e", transaction.error());
         }
 
         @Override
         public void onFound(Op.Found found) {
-            begin(found.result() ? "result" : "found", found.atMs())
-                    .number("k", found.partition())
-                    .values(found.values());
+            begin(found.result() ? "result" : "found", found)
+                    .with("k", found.partition())
+                    .with("v", found.values().stream().map(Value::text));
         }
 
         @Override
         public void onAssign(Op.Assign assign) {
-            begin("assign", assign.atMs()).text("p", assign.process()).text("g", assign.group());
-            number("k", assign.partition()).number("o", assign.offset());
+            begin("assign", assign)
+                    .with("p", assign.process())
+                    .with("g", assign.group())
+                    .with("k", assign.partition())
+                    .with("o", assign.offset());
         }
 
         @Override
         public void onCommit(Op.Commit commit) {
-            begin("commit", commit.atMs()).text("p", commit.process()).text("g", commit.group());
-            number("k", commit.partition()).number("o", commit.offset());
-            text("r", commit.outcome().text());
+            begin("commit", commit)
+                    .with("p", commit.process())
+                    .with("g", commit.group())
+                    .with("k", commit.partition())
+                    .with("o", commit.offset())
+                    .with("r", commit.outcome().text());
         }
 
         @Override
         public void onEnd(Op.End end) {
-            begin("end", end.atMs()).number("k", end.partition()).number("o", end.offset());
+            begin("end", end).with("k", end.partition()).with("o", end.offset());
         }
 
         @Override
         public void onEvent(Op.Event event) {
-            begin("event", event.atMs()).text("p", event.process()).text("e", event.kind());
-            event.fields().forEach((name, value) -> {
-                out.append(",\"").append(name).append("\":");
-                json(value);
-            });
-        }
-
-        private void json(Object value) {
-            if (value instanceof List<?> list) {
-                out.append('[');
-                for (int i = 0; i < list.size(); i++) {
-                    out.append(i == 0 ? "" : ",");
-                    json(list.get(i));
-                }
-                out.append(']');
-            } else if (value instanceof String text) {
-                Json.quote(text, out);
-            } else {
-                out.append(value);
-            }
+            begin("event", event)
+                    .with("p", event.process())
+                    .with("e", event.kind())
+                    .withAll(event.fields());
         }
 
         @Override
         public void onNote(Op.Note note) {
-            begin(note.kind().name().toLowerCase(Locale.ROOT), note.atMs());
-            text("p", note.process()).text("e", note.text());
+            begin(note.kind().name().toLowerCase(Locale.ROOT), note)
+                    .with("p", note.process())
+                    .with("e", note.text());
         }
 
-        private Line begin(String description, long atMs) {
-            out.append("{\"f\":\"").append(description).append("\",\"t\":").append(atMs);
-            return this;
-        }
-
-        private Line values(List<Long> values) {
-            out.append(",\"v\":[");
-            for (int i = 0; i < values.size(); i++) {
-                out.append(i == 0 ? "\"" : ",\"")
-                        .append(Value.text(values.get(i)))
-                        .append('"');
-            }
-            out.append(']');
-            return this;
-        }
-
-        private Line number(String name, long value) {
-            out.append(",\"").append(name).append("\":").append(value);
-            return this;
-        }
-
-        private Line text(String name, String value) {
-            out.append(",\"").append(name).append("\":");
-            Json.quote(value, out);
-            return this;
+        private Fields begin(String kind, Op op) {
+            return fields.with("f", kind).with("t", op.atMs());
         }
     }
 }

@@ -212,11 +212,9 @@ public final class PlanExecutor {
     }
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
-        Commands.Outcome copied =
-                Commands.run(COPY, List.of("cp", "-a", "--sparse=always", from.toString(), to.toString()), Map.of());
-        if (!copied.ok()) {
-            throw new IOException("cannot copy " + from + ": " + copied.output());
-        }
+
+        Commands.run(COPY, List.of("cp", "-a", "--sparse=always", from.toString(), to.toString()), Map.of())
+                .orThrow("cannot copy " + from);
     }
 
     private static String lastLine(Path file) throws IOException {

@@ -11,11 +11,11 @@ class PhaseLatenciesTest {
     private int sent;
 
     private void send(long sentMs, int tookMs) {
-        latencies.onSend(new Op.Send(sentMs + tookMs, sentMs, "w1", 0, sent++, Outcome.OK, sent, ""));
+        latencies.accept(new Op.Send(sentMs + tookMs, sentMs, "w1", 0, sent++, Outcome.OK, sent, ""));
     }
 
     private void begin(String phase, long atMs) {
-        latencies.onNote(new Op.Note(atMs, Op.Note.Kind.FAULT, "grow", phase));
+        latencies.accept(new Op.Note(atMs, Op.Note.Kind.FAULT, "grow", phase));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -163,11 +164,10 @@ class LinkProxyTest {
         assumeTrue(SocketOwners.available(), "needs /proc");
         long me = ProcessHandle.current().pid();
 
-        assertThat(SocketOwners.find(one.getLocalPort(), one.getPort(), Map.of(4, me)))
+        assertThat(Proxies.owner(one.getLocalPort(), one.getPort(), Map.of(4, me)))
                 .isEqualTo(4);
-        assertThat(SocketOwners.find(one.getLocalPort(), one.getPort(), Map.of()))
-                .isEqualTo(Links.CLIENTS);
-        assertThat(SocketOwners.find(1, 1, Map.of(4, me))).isEqualTo(Links.CLIENTS);
+        assertThat(Proxies.owner(one.getLocalPort(), one.getPort(), Map.of())).isEqualTo(Links.CLIENTS);
+        assertThat(Proxies.owner(1, 1, Map.of(4, me))).isEqualTo(Links.CLIENTS);
     }
 
     private static boolean passes(Socket from, Socket to) throws IOException {

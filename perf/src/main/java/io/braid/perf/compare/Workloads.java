@@ -62,7 +62,7 @@ final class Workloads {
                 large(),
                 tls(),
                 threeNodes(),
-                series(),
+                series("partitions", "topics of 1,000 partitions", "partitions", ""),
                 topics(),
                 failover());
     }
@@ -207,41 +207,22 @@ final class Workloads {
                                 "--topics " + extent.partitions() + " --reps " + extent.rounds())));
     }
 
-    private Session series() {
-        String title = "topics of 1,000 partitions";
+    private Session series(String name, String title, String command, String kafkaOptions) {
         return own(
-                "partitions",
-                new Workload(
-                        "partitions",
-                        title,
-                        List.of(Workload.BRAID),
-                        1,
-                        words("partitions --counts " + extent.braidPartitions())),
-                new Workload(
-                        "partitions",
-                        title,
-                        List.of(Workload.KAFKA),
-                        1,
-                        words("partitions --counts " + extent.kafkaPartitions() + LIMIT)));
+                name,
+                Workload.braidOnly(name, title, 1, concat(command, "--counts " + extent.braidPartitions())),
+                Workload.both(
+                                name,
+                                title,
+                                1,
+                                concat(command + kafkaOptions, "--counts " + extent.kafkaPartitions() + LIMIT))
+                        .on(List.of(Workload.KAFKA)));
     }
 
     /** Returns the OpenMessaging benchmark's 1m-topic-1kb workload: many single-partition topics with 1 KB records. */
     private Session topics() {
         String title = "topics of one partition, 1 KB records (OpenMessaging benchmark, 1m-topic-1kb)";
-        return own(
-                "topics",
-                new Workload(
-                        "topics",
-                        title,
-                        List.of(Workload.BRAID),
-                        1,
-                        words("partitions --per-topic 1 --counts " + extent.braidPartitions())),
-                new Workload(
-                        "topics",
-                        title,
-                        List.of(Workload.KAFKA),
-                        1,
-                        words("partitions --per-topic 1 --no-restarts --counts " + extent.kafkaPartitions() + LIMIT)));
+        return series("topics", title, "partitions --per-topic 1", " --no-restarts");
     }
 
     private Session failover() {

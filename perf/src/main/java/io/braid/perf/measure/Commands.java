@@ -23,6 +23,14 @@ public final class Commands {
         public boolean ok() {
             return status == 0;
         }
+
+        /** Returns the output, or throws it after the problem if the program failed. */
+        public String orThrow(String problem) throws IOException {
+            if (!ok()) {
+                throw new IOException(problem + ": " + output);
+            }
+            return output;
+        }
     }
 
     /** Runs a program to completion, merging its standard output and standard error. */

@@ -56,10 +56,6 @@ public final class Jcmd {
     public String run(String... command) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(List.of(program.toString(), Long.toString(pid)));
         line.addAll(List.of(command));
-        Commands.Outcome outcome = Commands.run(TIMEOUT, line, Map.of());
-        if (!outcome.ok()) {
-            throw new IOException("cannot attach to process " + pid + " with " + program + ": " + outcome.output());
-        }
-        return outcome.output();
+        return Commands.run(TIMEOUT, line, Map.of()).orThrow("cannot attach to process " + pid + " with " + program);
     }
 }

@@ -48,11 +48,6 @@ public final class ReceivedSequences {
         return received;
     }
 
-    /** Returns the number of records that were duplicates or out of order within their partition. */
-    public long outOfOrder() {
-        return outOfOrder;
-    }
-
     /**
      * Describes the verification error, or returns an empty string.
      *

@@ -1,6 +1,5 @@
 package io.braid.perf.mirror;
 
-import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.BraidNodes;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,11 +15,10 @@ final class LinkCopier implements Copier {
 
     @Override
     public void start(String source, String target) throws IOException, InterruptedException {
-        Commands.Outcome created = BraidNodes.run(
-                Duration.ofMinutes(1), List.of("mirror", "create", "perf", "--from", source, "--bootstrap", target));
-        if (!created.ok()) {
-            throw new IOException("cannot create the link: " + created.output());
-        }
+        BraidNodes.run(
+                        Duration.ofMinutes(1),
+                        List.of("mirror", "create", "perf", "--from", source, "--bootstrap", target))
+                .orThrow("cannot create the link");
     }
 
     @Override

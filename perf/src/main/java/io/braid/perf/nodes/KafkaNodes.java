@@ -130,10 +130,7 @@ public final class KafkaNodes {
                 "-c",
                 properties(setup, node).toString()));
         command.addAll(more);
-        Commands.Outcome formatted = Commands.run(FORMAT, command, Map.of());
-        if (!formatted.ok()) {
-            throw new IOException("cannot format Kafka's storage: " + formatted.output());
-        }
+        Commands.run(FORMAT, command, Map.of()).orThrow("cannot format Kafka's storage");
     }
 
     private static Path properties(Setup setup, int node) {

@@ -63,10 +63,7 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
         command.addAll(List.of(arguments));
         command.addAll(List.of(
                 "-alias", "node", "-storetype", "PKCS12", "-keystore", keys.toString(), "-storepass", PASSWORD));
-        Commands.Outcome outcome = Commands.run(LIMIT, command, Map.of());
-        if (!outcome.ok()) {
-            throw new IOException("cannot generate a certificate: " + outcome.output());
-        }
+        Commands.run(LIMIT, command, Map.of()).orThrow("cannot generate a certificate");
     }
 
     /** Returns the settings that enable TLS 1.3 on the client listener of a Braid or Apache Kafka node. */

@@ -4,6 +4,7 @@ import io.braid.perf.measure.Jcmd;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -67,7 +68,8 @@ public final class ProfileCommand extends PerfCommand {
             return pid.get();
         }
         int at = port.orElseThrow();
-        return PortOwner.pid(at)
+        return SocketOwners.find(at, SocketOwners.LISTENING, ProcessHandle.allProcesses(), ProcessHandle::pid)
+                .map(ProcessHandle::pid)
                 .orElseThrow(() -> new IOException("no process of this user is listening on local port " + at));
     }
 

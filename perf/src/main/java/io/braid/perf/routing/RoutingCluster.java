@@ -6,7 +6,6 @@ import io.braid.client.network.EventLoops;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
-import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Wait;
@@ -168,10 +167,7 @@ final class RoutingCluster implements AutoCloseable {
                 .reduce((a, b) -> a + "," + b)
                 .orElseThrow();
         line.addAll(List.of("--to", to, "--bootstrap", bootstrap()));
-        Commands.Outcome outcome = BraidNodes.run(COMMAND, line);
-        if (!outcome.ok()) {
-            throw new IOException("cannot move the shards to " + to + ": " + outcome.output());
-        }
+        BraidNodes.run(COMMAND, line).orThrow("cannot move the shards to " + to);
     }
 
     List<Integer> onePartitionOfEachShard() {

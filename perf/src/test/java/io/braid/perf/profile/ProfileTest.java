@@ -3,6 +3,7 @@ package io.braid.perf.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.nodes.SocketOwners;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -73,7 +74,7 @@ class ProfileTest {
                 "   1: 0100007F:2382 0100007F:9999 01 00000000:00000000 00:00000000 00000000     0        0 4712 1 0",
                 "   2: 0100007F:2383 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4713 1 0");
 
-        assertThat(PortOwner.inodes(table, 0x2382)).containsExactly("socket:[4711]");
-        assertThat(PortOwner.inodes(List.of(), 1)).isEmpty();
+        assertThat(SocketOwners.inodes(table, 0x2382, SocketOwners.LISTENING)).containsExactly("socket:[4711]");
+        assertThat(SocketOwners.inodes(List.of(), 1, SocketOwners.LISTENING)).isEmpty();
     }
 }

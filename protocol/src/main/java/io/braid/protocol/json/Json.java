@@ -38,11 +38,6 @@ public final class Json {
         return escapeUnpairedSurrogates(json.toString());
     }
 
-    /** Appends {@code value} to {@code out} as a quoted JSON string. */
-    public static void quote(String value, StringBuilder out) {
-        out.append(of(value));
-    }
-
     /** Writes a value with the escapes of another generator. The elements of a stream are computed one at a time. */
     public static void write(Object value, JsonGenerator generator) throws IOException {
         if (value == null || value instanceof Number || value instanceof Boolean) {
