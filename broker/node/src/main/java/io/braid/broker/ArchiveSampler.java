@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import static io.braid.broker.operator.ShardStorage.max;
 import static io.braid.broker.operator.ShardStorage.sum;
 
 import io.braid.broker.archive.backup.BackupStatus;
@@ -77,15 +76,7 @@ final class ArchiveSampler implements Component {
                 backup.scheduling() && RetentionPause.coversAny(local.metadata().image()));
         long backupMs = backup.lastSuccessMs() < 0 ? startedMs : backup.lastSuccessMs();
         metrics.report(
-                new ArchiveMetrics.Led(
-                        sum(led, ShardStorage::objects),
-                        sum(led, ShardStorage::storedBytes),
-                        sum(led, ShardStorage::dataBytes),
-                        sum(led, ShardStorage::pendingBytes),
-                        sum(led, ShardStorage::deadBytes),
-                        sum(led, ShardStorage::garbageObjects),
-                        max(led, ShardStorage::uploadLagMs),
-                        max(led, ShardStorage::overdueMs)),
+                led,
                 sum(replicas, ShardStorage::localBytes),
                 sum(replicas, one -> one.failure().isEmpty() ? 0 : 1),
                 backup.scheduling() ? Math.max(0, local.metadata().runtime().wallMs() - backupMs) : 0);

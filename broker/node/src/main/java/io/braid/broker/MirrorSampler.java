@@ -3,9 +3,9 @@ package io.braid.broker;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.metrics.MirrorMetrics;
 import io.braid.broker.mirror.Mirroring;
-import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.image.MirrorLink;
 import java.util.List;
 
@@ -22,18 +22,9 @@ record MirrorSampler(MetadataSource metadata, Mirroring mirroring, MirrorMetrics
         List<MirrorLink> links = metadata.image().mirrorLinks();
         metrics.retain(links.stream().map(MirrorLink::name).toList());
         for (MirrorLink link : links) {
-            LinkProgress now = mirroring.progress(link);
+            MirrorActivity now = mirroring.progress(link);
             MirrorMetrics.Values values = new MirrorMetrics.Values(
-                    now.activePartitions(),
-                    now.stoppedPartitions(),
-                    now.failingPartitions(),
-                    now.lagRecords(),
-                    now.lagMs(),
-                    now.copiedRecords(),
-                    now.copiedBytes(),
-                    !now.sourceError().isEmpty(),
-                    link.paused(),
-                    mirroring.syncFails(link));
+                    now.totals(), !now.errors().isEmpty(), link.paused(), mirroring.syncFails(link));
             metrics.report(link.name(), values);
         }
     }

@@ -3,6 +3,7 @@ package io.braid.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.tls.TestStores;
 import io.braid.client.network.ClientSecurity;
@@ -32,8 +33,8 @@ class StoreFilesTest {
 
         assertThat(inlined.get("ssl.truststore.certificates")).doesNotContain("PRIVATE KEY");
         assertThat(inlined.values()).doesNotContain(TestStores.PASSWORD, store);
-        try (ClientSecurity security =
-                ClientSecurity.of(SourceSettings.of("127.0.0.1:1", inlined).accepted())) {
+        try (ClientSecurity security = ClientSecurity.of(
+                SourceSettings.of("127.0.0.1:1", inlined, PermittedLogins.NONE).accepted())) {
             assertThat(security.tls()).isPresent();
         }
     }

@@ -22,7 +22,6 @@ import io.braid.broker.mirror.fetch.Fetchers;
 import io.braid.broker.mirror.operate.AlterMirrorHandler;
 import io.braid.broker.mirror.operate.DescribeMirrorsHandler;
 import io.braid.broker.mirror.operate.MirrorTopicsHandler;
-import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.standby.BraidCatalog;
 import io.braid.broker.mirror.standby.BraidChanges;
@@ -162,7 +161,7 @@ public final class Mirroring implements Component {
     }
 
     /** Returns the state of this broker's fetcher for a link. */
-    public LinkProgress progress(MirrorLink link) {
+    public MirrorActivity progress(MirrorLink link) {
         return fetchers.progress(link);
     }
 
@@ -174,7 +173,7 @@ public final class Mirroring implements Component {
     /** Returns this broker's part of a link's status. */
     private CompletableFuture<MirrorActivity> activity(MirrorLink link, int maxPartitions) {
         return CompletableFuture.completedFuture(fetchers.progress(link))
-                .thenApply(progress -> Activities.of(progress).plus(drivers.activity(link), maxPartitions));
+                .thenApply(progress -> progress.plus(drivers.activity(link), maxPartitions));
     }
 
     @Override

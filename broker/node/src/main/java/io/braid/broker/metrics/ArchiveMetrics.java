@@ -1,6 +1,11 @@
 package io.braid.broker.metrics;
 
+import static io.braid.broker.operator.ShardStorage.max;
+import static io.braid.broker.operator.ShardStorage.sum;
+
+import io.braid.broker.operator.ShardStorage;
 import io.braid.log.store.StoreOperation;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,16 +13,6 @@ import java.util.function.LongSupplier;
 
 /** Metrics for the object store, the archives and backups. A broker without a store has none of them. Thread-safe. */
 public final class ArchiveMetrics {
-    /** The totals of the shards that a broker leads. */
-    public record Led(
-            long objects,
-            long storedBytes,
-            long dataBytes,
-            long pendingBytes,
-            long deadBytes,
-            long garbageObjects,
-            long uploadLagMs,
-            long overdueMs) {}
 
     private final Meters meters;
     private final Map<Metric, Long> values = new ConcurrentHashMap<>();
@@ -51,15 +46,16 @@ public final class ArchiveMetrics {
         set(Metric.BACKUP_INTERVAL_SECONDS, (backupMs + 999) / 1000);
     }
 
-    public void report(Led led, long localBytes, long failingReplicas, long backupAgeMs) {
-        set(Metric.ARCHIVE_OBJECTS, led.objects());
-        set(Metric.ARCHIVE_STORED_BYTES, led.storedBytes());
-        set(Metric.ARCHIVE_DATA_BYTES, led.dataBytes());
-        set(Metric.ARCHIVE_PENDING_BYTES, led.pendingBytes());
-        set(Metric.ARCHIVE_DEAD_BYTES, led.deadBytes());
-        set(Metric.ARCHIVE_GARBAGE_OBJECTS, led.garbageObjects());
-        set(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, led.uploadLagMs() / 1000);
-        set(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, led.overdueMs() / 1000);
+    /** Publishes the totals of the shards that this broker leads, and of all its replicas. */
+    public void report(List<ShardStorage> led, long localBytes, long failingReplicas, long backupAgeMs) {
+        set(Metric.ARCHIVE_OBJECTS, sum(led, ShardStorage::objects));
+        set(Metric.ARCHIVE_STORED_BYTES, sum(led, ShardStorage::storedBytes));
+        set(Metric.ARCHIVE_DATA_BYTES, sum(led, ShardStorage::dataBytes));
+        set(Metric.ARCHIVE_PENDING_BYTES, sum(led, ShardStorage::pendingBytes));
+        set(Metric.ARCHIVE_DEAD_BYTES, sum(led, ShardStorage::deadBytes));
+        set(Metric.ARCHIVE_GARBAGE_OBJECTS, sum(led, ShardStorage::garbageObjects));
+        set(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, max(led, ShardStorage::uploadLagMs) / 1000);
+        set(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, max(led, ShardStorage::overdueMs) / 1000);
         set(Metric.ARCHIVE_LOCAL_BYTES, localBytes);
         set(Metric.ARCHIVE_FAILING_REPLICAS, failingReplicas);
         set(Metric.BACKUP_AGE_SECONDS, backupAgeMs / 1000);

@@ -29,8 +29,8 @@ public final class GroupMetrics implements GroupEvents {
         offsets = meters.counter(Metric.GROUP_OFFSETS);
         rebalances = meters.counter(Metric.GROUP_REBALANCES);
         loads = meters.timer(Metric.GROUP_LOAD_SECONDS);
-        groups = multi(registry, Metric.GROUPS);
-        lags = multi(registry, Metric.GROUP_LAG);
+        groups = Meters.multiGauge(registry, Metric.GROUPS);
+        lags = Meters.multiGauge(registry, Metric.GROUP_LAG);
         meters.gauge(Metric.COORDINATOR_STATE, () -> memory.usedBytes());
         meters.gauge(Metric.COORDINATOR_BUDGET, () -> memory.budgetBytes());
         meters.gauge(Metric.COORDINATOR_UNLOADED, () -> memory.unloadedPartitions());
@@ -84,9 +84,5 @@ public final class GroupMetrics implements GroupEvents {
                                 Tags.of("group", lag.group(), "topic", lag.topic()), (Number) lag.records()))
                         .toList(),
                 true);
-    }
-
-    private static MultiGauge multi(MeterRegistry registry, Metric metric) {
-        return MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry);
     }
 }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Queue;
@@ -50,6 +51,10 @@ final class Meters {
                 .description(metric.doc())
                 .tags(tags(metric, tagValues))
                 .register(registry);
+    }
+
+    static MultiGauge multiGauge(MeterRegistry registry, Metric metric) {
+        return MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry);
     }
 
     Timer timer(Metric metric, String... tagValues) {

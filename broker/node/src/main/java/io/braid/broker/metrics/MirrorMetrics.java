@@ -1,5 +1,6 @@
 package io.braid.broker.metrics;
 
+import io.braid.broker.link.MirrorActivity;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -14,19 +15,9 @@ import java.util.function.ToDoubleFunction;
 public final class MirrorMetrics {
 
     /** The state of a link on this broker. */
-    public record Values(
-            int activePartitions,
-            int stoppedPartitions,
-            int failingPartitions,
-            long lagRecords,
-            long lagMs,
-            long copiedRecords,
-            long copiedBytes,
-            boolean unreachable,
-            boolean paused,
-            boolean syncFails) {
+    public record Values(MirrorActivity.Totals totals, boolean unreachable, boolean paused, boolean syncFails) {
         boolean incomplete() {
-            return syncFails || unreachable || failingPartitions > 0 || (paused && lagRecords > 0);
+            return syncFails || unreachable || totals.failingPartitions() > 0 || (paused && totals.lagRecords() > 0);
         }
     }
 
@@ -40,16 +31,16 @@ public final class MirrorMetrics {
             this.name = name;
             this.values = first;
             this.meters = List.of(
-                    register(Metric.MIRROR_LAG_RECORDS, Values::lagRecords),
-                    register(Metric.MIRROR_LAG_SECONDS, now -> now.lagMs() / 1000.0),
-                    register(Metric.MIRROR_ACTIVE, Values::activePartitions),
-                    register(Metric.MIRROR_STOPPED, Values::stoppedPartitions),
-                    register(Metric.MIRROR_FAILING, Values::failingPartitions),
+                    register(Metric.MIRROR_LAG_RECORDS, now -> now.totals.lagRecords()),
+                    register(Metric.MIRROR_LAG_SECONDS, now -> now.totals.lagMs() / 1000.0),
+                    register(Metric.MIRROR_ACTIVE, now -> now.totals.activePartitions()),
+                    register(Metric.MIRROR_STOPPED, now -> now.totals.stoppedPartitions()),
+                    register(Metric.MIRROR_FAILING, now -> now.totals.failingPartitions()),
                     register(Metric.MIRROR_UNREACHABLE, now -> now.unreachable() ? 1 : 0),
                     register(Metric.MIRROR_PAUSED, now -> now.paused() ? 1 : 0),
                     register(Metric.MIRROR_INCOMPLETE, now -> now.incomplete() ? 1 : 0),
-                    register(Metric.MIRROR_RECORDS, Values::copiedRecords),
-                    register(Metric.MIRROR_BYTES, Values::copiedBytes));
+                    register(Metric.MIRROR_RECORDS, now -> now.totals.copiedRecords()),
+                    register(Metric.MIRROR_BYTES, now -> now.totals.copiedBytes()));
         }
 
         private Meter register(Metric metric, ToDoubleFunction<Values> value) {

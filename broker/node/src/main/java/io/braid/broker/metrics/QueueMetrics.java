@@ -44,9 +44,7 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
             events.put(kind, meters.counter(Metric.QUEUE_RECORDS, kind.name().toLowerCase(Locale.ROOT)));
         }
         for (Metric metric : readings.keySet()) {
-            gauges.put(
-                    metric,
-                    MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry));
+            gauges.put(metric, Meters.multiGauge(registry, metric));
         }
         meters.gauge(Metric.QUEUE_PARTITIONS, () -> partitions);
         meters.gauge(Metric.QUEUE_SESSIONS, () -> sessions.getAsLong());

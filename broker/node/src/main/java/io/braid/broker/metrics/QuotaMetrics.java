@@ -54,9 +54,9 @@ public final class QuotaMetrics implements QuotaListener {
     private final MultiGauge throttled;
 
     QuotaMetrics(MeterRegistry registry) {
-        use = multi(registry, Metric.QUOTA_USE);
-        limit = multi(registry, Metric.QUOTA_LIMIT);
-        throttled = multi(registry, Metric.QUOTA_THROTTLED);
+        use = Meters.multiGauge(registry, Metric.QUOTA_USE);
+        limit = Meters.multiGauge(registry, Metric.QUOTA_LIMIT);
+        throttled = Meters.multiGauge(registry, Metric.QUOTA_THROTTLED);
     }
 
     @Override
@@ -110,9 +110,5 @@ public final class QuotaMetrics implements QuotaListener {
 
     private static Tags tags(String holder, String quota) {
         return Tags.of("holder", holder, "quota", quota);
-    }
-
-    private static MultiGauge multi(MeterRegistry registry, Metric metric) {
-        return MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry);
     }
 }

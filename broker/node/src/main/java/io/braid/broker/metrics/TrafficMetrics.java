@@ -78,8 +78,8 @@ public final class TrafficMetrics implements TrafficListener {
     TrafficMetrics(MeterRegistry registry, LongConsumer readBytes, RequestMetrics requests) {
         this.readBytes = readBytes;
         this.requests = requests;
-        this.partitions = multi(registry, Metric.HOT_PARTITION);
-        this.shards = multi(registry, Metric.HOT_SHARD);
+        this.partitions = Meters.multiGauge(registry, Metric.HOT_PARTITION);
+        this.shards = Meters.multiGauge(registry, Metric.HOT_SHARD);
     }
 
     @Override
@@ -136,9 +136,5 @@ public final class TrafficMetrics implements TrafficListener {
 
     private static Number perSecond(long bytes, long nanos) {
         return bytes * 1e9 / Math.max(1, nanos);
-    }
-
-    private static MultiGauge multi(MeterRegistry registry, Metric metric) {
-        return MultiGauge.builder(metric.meter()).description(metric.doc()).register(registry);
     }
 }

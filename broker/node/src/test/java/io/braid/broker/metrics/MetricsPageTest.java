@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
 import io.braid.broker.group.GroupStats;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
@@ -50,8 +51,12 @@ class MetricsPageTest {
         metrics.archive().watchCache(() -> 1, () -> 1, () -> 1);
         metrics.archive().intervals(1, 1);
         metrics.archive().checked(1, 1, true);
-        metrics.archive().report(new ArchiveMetrics.Led(1, 1, 1, 1, 1, 1, 1, 1), 1, 1, 1);
-        metrics.mirrors().report("east", new MirrorMetrics.Values(1, 0, 0, 5, 1_000, 10, 100, false, false, false));
+        metrics.archive().report(List.of(), 1, 1, 1);
+        metrics.mirrors()
+                .report(
+                        "east",
+                        new MirrorMetrics.Values(
+                                new MirrorActivity.Totals(1, 0, 0, 5, 1_000, 10, 100, true), false, false, false));
         var produce = ApiCatalog.builder()
                 .kafka(ApiKeys.PRODUCE)
                 .build()

@@ -6,6 +6,7 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.FeedResponse;
 import io.braid.broker.feed.RulesRequest;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.mirror.source.SourceChanges.Change;
 import io.braid.broker.mirror.source.SourceConnector;
@@ -126,7 +127,7 @@ class ChangeFeedTest {
         return new SourceConnector(
                 NodeRuntime.SYSTEM,
                 "test",
-                SourceSettings.of(bootstrap, Map.of()),
+                SourceSettings.of(bootstrap, Map.of(), PermittedLogins.NONE),
                 loops.next(),
                 new LargeFrames(1 << 24));
     }
@@ -199,7 +200,10 @@ class ChangeFeedTest {
         MirrorSource source = new MirrorSource(cluster.gateway(1), SecretSettings.NONE, "source");
         MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
         try (BraidCatalog catalog = new BraidCatalog(
-                NodeRuntime.SYSTEM, link, SourceSettings.of(cluster.gateway(1), Map.of()), cluster.admin())) {
+                NodeRuntime.SYSTEM,
+                link,
+                SourceSettings.of(cluster.gateway(1), Map.of(), PermittedLogins.NONE),
+                cluster.admin())) {
             assertThat(topics(catalog))
                     .isEqualTo(catalog.describe(List.of("catalog.a", "catalog.b.1")).stream()
                             // Only the feed reports that a topic is viewable.

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.mirror.source.AdminResponses;
+import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SyncStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
@@ -235,7 +236,8 @@ class MirrorLinksTest extends MirrorFixture {
         createAtSource("bounded.narrow", 100, Map.of());
         createAtSource("bounded.wide", 1_000, Map.of());
         AdminResponses responses = new AdminResponses(8_192);
-        Admin admin = SourceSettings.of(source.bootstrap(), Map.of()).newAdmin("bounded", responses);
+        Admin admin = SourceSettings.of(source.bootstrap(), Map.of(), PermittedLogins.NONE)
+                .newAdmin("bounded", responses);
         try {
             for (int i = 0; i < 10; i++) { // together above the limit
                 admin.describeTopics(List.of("bounded.narrow")).allTopicNames().get();

@@ -18,6 +18,9 @@ public record MirrorActivity(Totals totals, List<String> errors, List<Partition>
     public static final MirrorActivity IDLE =
             new MirrorActivity(new Totals(0, 0, 0, 0, 0, 0, 0, true), List.of(), List.of(), Optional.empty());
 
+    /** The activity of a broker that has not started to copy. */
+    public static final MirrorActivity UNKNOWN = of(new Totals(0, 0, 0, 0, 0, 0, 0, false), "", List.of());
+
     private static final Comparator<Partition> PROBLEMS_FIRST = Comparator.comparing(
                     (Partition partition) -> !partition.stopped())
             .thenComparing(partition -> partition.problem().isEmpty())
@@ -119,9 +122,14 @@ public record MirrorActivity(Totals totals, List<String> errors, List<Partition>
      */
     public record Note(String kind, String subject, String message, String command) {}
 
+    /** Returns the activity of one broker's fetcher, whose error is "" while the source is reachable. */
+    public static MirrorActivity of(Totals totals, String error, List<Partition> partitions) {
+        return new MirrorActivity(totals, error.isEmpty() ? List.of() : List.of(error), partitions, Optional.empty());
+    }
+
     /** Returns the activity of a broker that has not reported. */
     public static MirrorActivity unavailable(String error) {
-        return new MirrorActivity(new Totals(0, 0, 0, 0, 0, 0, 0, false), List.of(error), List.of(), Optional.empty());
+        return new MirrorActivity(UNKNOWN.totals, List.of(error), List.of(), Optional.empty());
     }
 
     /** Combines the reports of two brokers, and keeps the {@code maxPartitions} most urgent partitions. */

@@ -3,7 +3,6 @@ package io.braid.broker.mirror.driver;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.link.MirrorActivity;
-import io.braid.broker.mirror.source.LinkProgress;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.peer.MirrorActivityRequest;
@@ -14,8 +13,6 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Gathers the activity of a link from all brokers, and reports this broker's part to the others. Thread-safe. */
@@ -52,32 +49,6 @@ public final class Activities {
                         .map(broker -> broker.id() == nodeId ? here(request) : from(broker.id(), request))
                         .toList())
                 .thenApply(all -> all.stream().reduce(MirrorActivity.IDLE, (a, b) -> a.plus(b, maxPartitions)));
-    }
-
-    /** Converts the progress of a broker's fetcher. */
-    public static MirrorActivity of(LinkProgress progress) {
-        return new MirrorActivity(
-                new MirrorActivity.Totals(
-                        progress.activePartitions(),
-                        progress.stoppedPartitions(),
-                        progress.failingPartitions(),
-                        progress.lagRecords(),
-                        progress.lagMs(),
-                        progress.copiedRecords(),
-                        progress.copiedBytes(),
-                        progress.complete()),
-                progress.sourceError().isEmpty() ? List.of() : List.of(progress.sourceError()),
-                progress.partitions().stream()
-                        .map(one -> new MirrorActivity.Partition(
-                                one.topic(),
-                                one.partition(),
-                                one.endOffset(),
-                                one.sourceEndOffset(),
-                                one.lagMs(),
-                                one.stopped() ? one.fault().label() : "",
-                                one.problem()))
-                        .toList(),
-                Optional.empty());
     }
 
     private CompletableFuture<MirrorActivity> from(int broker, MirrorActivityRequest request) {

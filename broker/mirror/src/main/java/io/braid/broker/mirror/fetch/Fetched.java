@@ -27,18 +27,6 @@ public record Fetched(
         ByteBuffer records,
         List<AbortedTransaction> aborted) {
 
-    /** Describes a response that lists no aborted transactions. */
-    public Fetched(
-            long fetchOffset,
-            Errors error,
-            long highWatermark,
-            long lastStableOffset,
-            long logStartOffset,
-            boolean diverged,
-            ByteBuffer records) {
-        this(fetchOffset, error, highWatermark, lastStableOffset, logStartOffset, diverged, records, List.of());
-    }
-
     /** Converts a part of a response without copying its records. */
     public static Fetched of(long fetchOffset, FetchResponseData.PartitionData data) {
         return new Fetched(
@@ -50,10 +38,5 @@ public record Fetched(
                 data.divergingEpoch().epoch() >= 0,
                 data.records() instanceof MemoryRecords some ? some.buffer() : ByteBuffer.allocate(0),
                 Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
-    }
-
-    /** Returns a response without records that reports an error. */
-    public static Fetched failed(long fetchOffset, Errors error) {
-        return new Fetched(fetchOffset, error, -1, -1, -1, false, ByteBuffer.allocate(0));
     }
 }

@@ -2,7 +2,7 @@ package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.peer.UnsettledCopiesRequest;
@@ -68,12 +68,12 @@ public final class Fetchers implements AutoCloseable {
     }
 
     /** Returns this broker's status of a link, which is a fraction of a second old. Does not block. */
-    public LinkProgress progress(MirrorLink link) {
+    public MirrorActivity progress(MirrorLink link) {
         LinkThread thread = threads.get(link.id());
         if (thread != null) {
             return thread.progress();
         }
-        return link.finished() ? new LinkProgress(0, 0, 0, 0, 0, 0, 0, true, "", List.of()) : LinkProgress.UNKNOWN;
+        return link.finished() ? MirrorActivity.IDLE : MirrorActivity.UNKNOWN;
     }
 
     /** Returns the partitions of a request's scope that this broker is fetching. Times out if a requested confirmation does not arrive. */

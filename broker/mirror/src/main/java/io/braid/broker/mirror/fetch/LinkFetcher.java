@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.fetch;
 
-import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.shard.replica.PartitionCopy;
@@ -94,7 +94,7 @@ final class LinkFetcher {
     }
 
     /** Does the periodic work, and returns the link's status. */
-    LinkProgress tick() {
+    MirrorActivity tick() {
         guard(() -> {
             active.evict(needsRoom, candidates, nowMs());
             if (needsRoom && active.all().size() >= capacity && nowMs() - hadRoomMs > MAX_FULL_MS) {

@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.fetch;
 
-import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.peer.UnsettledCopiesRequest;
@@ -35,7 +35,7 @@ final class LinkThread {
     private final CopyTotals totals = new CopyTotals();
     private final EventLoopGroup group;
     private final EventLoop loop;
-    private volatile LinkProgress progress = LinkProgress.UNKNOWN;
+    private volatile MirrorActivity progress = MirrorActivity.UNKNOWN;
     private volatile boolean closed;
 
     // Owned by the loop.
@@ -73,15 +73,18 @@ final class LinkThread {
                 publish(link, fetcher.tick());
             }
         } catch (RuntimeException e) {
-            String error = SourceConnector.describe(e);
-            publish(link, new LinkProgress(0, 0, 0, 0, 0, totals.records(), totals.bytes(), false, error, List.of()));
+            var copied = new MirrorActivity.Totals(0, 0, 0, 0, 0, totals.records(), totals.bytes(), false);
+            publish(link, MirrorActivity.of(copied, SourceConnector.describe(e), List.of()));
         }
     }
 
-    private void publish(MirrorLink link, LinkProgress latest) {
-        if (progress.sourceError().isEmpty() && !latest.sourceError().isEmpty()) {
-            LOG.warn("event=mirror_source_unreachable link={} reason=\"{}\"", link.name(), latest.sourceError());
-        } else if (!progress.sourceError().isEmpty() && latest.sourceError().isEmpty()) {
+    private void publish(MirrorLink link, MirrorActivity latest) {
+        if (progress.errors().isEmpty() && !latest.errors().isEmpty()) {
+            LOG.warn(
+                    "event=mirror_source_unreachable link={} reason=\"{}\"",
+                    link.name(),
+                    latest.errors().get(0));
+        } else if (!progress.errors().isEmpty() && latest.errors().isEmpty()) {
             LOG.info("event=mirror_source_reachable link={}", link.name());
         }
         progress = latest;
@@ -105,7 +108,7 @@ final class LinkThread {
         });
     }
 
-    LinkProgress progress() {
+    MirrorActivity progress() {
         return progress;
     }
 

@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.CopyFault;
-import io.braid.broker.mirror.source.PartitionProgress;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
@@ -511,14 +511,14 @@ public final class PartitionFetcher {
     }
 
     /** Returns the partition's status. */
-    public PartitionProgress progress(String topic, long nowMs) {
-        return new PartitionProgress(
+    public MirrorActivity.Partition progress(String topic, long nowMs) {
+        return new MirrorActivity.Partition(
                 topic,
                 partition,
                 position == null ? -1 : position.endOffset(),
                 sourceEnd,
                 lagMs(nowMs),
-                fault,
+                fault.label(),
                 failing() ? problem : fault.message());
     }
 }

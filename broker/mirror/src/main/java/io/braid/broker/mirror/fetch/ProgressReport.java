@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
-import io.braid.broker.mirror.source.LinkProgress;
-import io.braid.broker.mirror.source.PartitionProgress;
+import io.braid.broker.link.MirrorActivity;
+import io.braid.broker.link.MirrorActivity.Partition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,14 +14,14 @@ final class ProgressReport {
     /** The age up to which the knowledge about inactive partitions counts as current. */
     private static final long FRESH_MS = 3_000;
 
-    private static final Comparator<PartitionProgress> WORST_FIRST = Comparator.comparing(PartitionProgress::stopped)
+    private static final Comparator<Partition> WORST_FIRST = Comparator.comparing(Partition::stopped)
             .thenComparing(one -> !one.problem().isEmpty())
-            .thenComparingLong(PartitionProgress::lagRecords)
+            .thenComparingLong(Partition::lagRecords)
             .reversed();
 
     private ProgressReport() {}
 
-    static LinkProgress of(
+    static MirrorActivity of(
             Collection<ActivePartition> active,
             StoppedPartitions faults,
             boolean scanned,
@@ -29,7 +29,7 @@ final class ProgressReport {
             CopyTotals totals,
             String error,
             long nowMs) {
-        List<PartitionProgress> notable = new ArrayList<>(faults.listed());
+        List<Partition> notable = new ArrayList<>(faults.listed());
         int stopped = faults.count();
         int failing = 0;
         long lagRecords = 0;
@@ -53,16 +53,8 @@ final class ProgressReport {
             }
         }
         notable.sort(WORST_FIRST);
-        return new LinkProgress(
-                active.size(),
-                stopped,
-                failing,
-                lagRecords,
-                lagMs,
-                totals.records(),
-                totals.bytes(),
-                complete,
-                error,
-                notable.subList(0, Math.min(notable.size(), MAX_PARTITIONS)));
+        var sums = new MirrorActivity.Totals(
+                active.size(), stopped, failing, lagRecords, lagMs, totals.records(), totals.bytes(), complete);
+        return MirrorActivity.of(sums, error, notable.subList(0, Math.min(notable.size(), MAX_PARTITIONS)));
     }
 }

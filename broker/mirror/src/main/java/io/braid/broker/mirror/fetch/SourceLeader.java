@@ -7,10 +7,4 @@ package io.braid.broker.mirror.fetch;
  * @param checksEpochs whether it reports a diverging epoch (Fetch version 12, Kafka 2.7)
  * @param checksIds whether fetches name the topic by the id that it had when the copy started (version 13, Kafka 3.1)
  */
-public record SourceLeader(boolean checksEpochs, boolean checksIds, FetchMode mode) {
-
-    /** Describes a broker of Apache Kafka. */
-    public SourceLeader(boolean checksEpochs, boolean checksIds) {
-        this(checksEpochs, checksIds, FetchMode.KAFKA);
-    }
-}
+public record SourceLeader(boolean checksEpochs, boolean checksIds, FetchMode mode) {}

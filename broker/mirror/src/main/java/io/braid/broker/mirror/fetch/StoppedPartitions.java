@@ -1,7 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
+import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.CopyFault;
-import io.braid.broker.mirror.source.PartitionProgress;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
@@ -22,7 +22,7 @@ final class StoppedPartitions {
     private static final int TOPICS_PER_MS = 200;
 
     private final int brokerId;
-    private final List<PartitionProgress> listed = new ArrayList<>();
+    private final List<MirrorActivity.Partition> listed = new ArrayList<>();
     private int count;
     private boolean stale = true;
     private long nextCountMs;
@@ -63,7 +63,8 @@ final class StoppedPartitions {
                 .forEach(index -> mirror.fault(index).ifPresent(label -> {
                     if (count++ < MAX_LISTED) {
                         CopyFault fault = CopyFault.ofLabel(label).orElse(CopyFault.INVALID_BATCH);
-                        listed.add(new PartitionProgress(topic.name(), index, -1, -1, 0, fault, fault.message()));
+                        listed.add(new MirrorActivity.Partition(
+                                topic.name(), index, -1, -1, 0, fault.label(), fault.message()));
                     }
                 }));
     }
@@ -72,7 +73,7 @@ final class StoppedPartitions {
         return count;
     }
 
-    List<PartitionProgress> listed() {
+    List<MirrorActivity.Partition> listed() {
         return listed;
     }
 }

@@ -58,13 +58,9 @@ public final class SourceSettings {
      * would change how the broker authenticates; all remaining keys are {@linkplain #ignored ignored}.
      *
      * @param bootstrapServers {@code HOST:PORT} addresses, separated by commas
+     * @param logins the logins whose settings are all accepted
      * @throws IllegalArgumentException with a one-line message that names the key and the fix
      */
-    public static SourceSettings of(String bootstrapServers, Map<String, String> settings) {
-        return of(bootstrapServers, settings, PermittedLogins.NONE);
-    }
-
-    /** Like {@link #of(String, Map)}, but also accepts all settings of a permitted login. */
     public static SourceSettings of(String bootstrapServers, Map<String, String> settings, PermittedLogins logins) {
         List<InetSocketAddress> servers = addresses(bootstrapServers);
         SecurityProtocol protocol = protocol(settings);

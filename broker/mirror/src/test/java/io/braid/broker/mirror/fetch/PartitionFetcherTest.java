@@ -38,8 +38,8 @@ class PartitionFetcherTest {
     private static final Uuid SOURCE_ID = new Uuid(7, 7);
     private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true, true);
     private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false, true);
-    private static final SourceLeader NEW = new SourceLeader(true, true);
-    private static final SourceLeader OLD = new SourceLeader(false, false);
+    private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA);
+    private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA);
     private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
@@ -83,7 +83,7 @@ class PartitionFetcherTest {
     void divergingEpochStopsThePartition() {
         start(PLAIN, NEW, stored(0));
         assertStops(
-                fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, true, NO_RECORDS), nowMs),
+                fetcher.onFetched(new Fetched(10, Errors.NONE, 20, 20, 0, true, NO_RECORDS, List.of()), nowMs),
                 CopyFault.TRUNCATED);
     }
 
@@ -163,8 +163,8 @@ class PartitionFetcherTest {
         outOfRange(50);
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
 
-        CopyPosition after = commit(
-                fetcher.onFetched(new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50)), nowMs));
+        CopyPosition after = commit(fetcher.onFetched(
+                new Fetched(50, Errors.NONE, 51, 51, 50, false, batch(9, "a", 49, 50), List.of()), nowMs));
 
         assertThat(after.logStartOffset()).isEqualTo(50);
         assertThat(after.endOffset()).isEqualTo(51);
@@ -175,9 +175,10 @@ class PartitionFetcherTest {
         start(PLAIN, NEW, CopyPosition.EMPTY);
         outOfRange(50);
 
-        assertThat(fetcher.onFetched(new Fetched(50, Errors.NONE, 60, 60, 50, false, NO_RECORDS), nowMs))
+        assertThat(fetcher.onFetched(new Fetched(50, Errors.NONE, 60, 60, 50, false, NO_RECORDS, List.of()), nowMs))
                 .isEmpty();
-        assertThat(commit(fetcher.onFetched(new Fetched(50, Errors.NONE, 50, 50, 50, false, NO_RECORDS), nowMs))
+        assertThat(commit(fetcher.onFetched(
+                                new Fetched(50, Errors.NONE, 50, 50, 50, false, NO_RECORDS, List.of()), nowMs))
                         .endOffset())
                 .isEqualTo(50);
     }
@@ -314,7 +315,7 @@ class PartitionFetcherTest {
         assertThat(check.lastFetchedEpoch()).isEqualTo(5);
         assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.SAME);
         assertThat(judge(check, true, join())).isEqualTo(EndCheck.Result.DIVERGED);
-        assertThat(check.judge(Fetched.failed(10, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.DIVERGED);
+        assertThat(check.judge(failed(10, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.DIVERGED);
     }
 
     @Test
@@ -328,7 +329,7 @@ class PartitionFetcherTest {
         assertThat(judge(check, false, batch(6, "a", 8, 9))).isEqualTo(EndCheck.Result.DIVERGED);
         assertThat(judge(check, false, later)).isEqualTo(EndCheck.Result.DIVERGED);
         assertThat(judge(check, false, join())).isEqualTo(EndCheck.Result.NO_BATCH);
-        assertThat(check.judge(Fetched.failed(9, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.SAME);
+        assertThat(check.judge(failed(9, Errors.OFFSET_OUT_OF_RANGE))).isEqualTo(EndCheck.Result.SAME);
     }
 
     private CopyEnd copyEnd() {
@@ -337,7 +338,7 @@ class PartitionFetcherTest {
     }
 
     private static EndCheck.Result judge(EndCheck check, boolean diverged, ByteBuffer records) {
-        return check.judge(new Fetched(check.fetchOffset(), Errors.NONE, 10, 10, 0, diverged, records));
+        return check.judge(new Fetched(check.fetchOffset(), Errors.NONE, 10, 10, 0, diverged, records, List.of()));
     }
 
     private static ByteBuffer data(long producerId, long offset) {
@@ -383,11 +384,12 @@ class PartitionFetcherTest {
 
     private Optional<PartitionCopy> fetch(ByteBuffer records, long sourceEnd) {
         return fetcher.onFetched(
-                new Fetched(fetcher.fetchOffset(), Errors.NONE, sourceEnd, sourceEnd, 0, false, records), nowMs);
+                new Fetched(fetcher.fetchOffset(), Errors.NONE, sourceEnd, sourceEnd, 0, false, records, List.of()),
+                nowMs);
     }
 
     private Optional<PartitionCopy> outOfRange(long logStart) {
-        fetcher.onFetched(Fetched.failed(fetcher.fetchOffset(), Errors.OFFSET_OUT_OF_RANGE), nowMs);
+        fetcher.onFetched(failed(fetcher.fetchOffset(), Errors.OFFSET_OUT_OF_RANGE), nowMs);
         return fetcher.onLogStart(logStart, nowMs);
     }
 
@@ -424,5 +426,9 @@ class PartitionFetcherTest {
             }
             return builder.build().buffer();
         }
+    }
+
+    private static Fetched failed(long offset, Errors error) {
+        return new Fetched(offset, error, -1, -1, -1, false, ByteBuffer.allocate(0), List.of());
     }
 }

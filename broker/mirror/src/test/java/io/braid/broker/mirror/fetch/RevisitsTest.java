@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.mirror.source.LinkProgress;
+import io.braid.broker.link.MirrorActivity;
 import io.braid.controller.Command;
 import io.braid.controller.LocalController;
 import io.braid.controller.MirrorChange;
@@ -72,14 +72,14 @@ class RevisitsTest {
                 new ActiveSet(1, new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1));
 
         assertThat(active.revisit(image, LINK, topic, 0, 0)).isPresent();
-        assertThat(progress(active).complete()).isTrue();
-        assertThat(progress(active).lagMs()).isZero();
+        assertThat(progress(active).totals().complete()).isTrue();
+        assertThat(progress(active).totals().lagMs()).isZero();
 
         assertThat(active.activate(image, LINK, topic, 0, 0)).isEmpty();
-        assertThat(progress(active).complete()).isFalse();
+        assertThat(progress(active).totals().complete()).isFalse();
     }
 
-    private static LinkProgress progress(ActiveSet active) {
+    private static MirrorActivity progress(ActiveSet active) {
         return ProgressReport.of(active.all(), new StoppedPartitions(1), true, 10_000, new CopyTotals(), "", 10_000);
     }
 

@@ -27,7 +27,7 @@ class SourceSettingsTest {
     void keysWithoutEffectAreReportedAndDropped() {
         settings.putAll(Map.of("linger.ms", "5", "config.providers", "file", "ssl.truststore.certificates", "pem"));
 
-        SourceSettings parsed = SourceSettings.of("127.0.0.1:1, [::1]:2", settings);
+        SourceSettings parsed = SourceSettings.of("127.0.0.1:1, [::1]:2", settings, PermittedLogins.NONE);
 
         assertThat(parsed.ignored()).containsExactly("config.providers", "linger.ms");
         assertThat(parsed.accepted())
@@ -52,7 +52,7 @@ class SourceSettingsTest {
         settings.put(key, value);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> SourceSettings.of("127.0.0.1:1", settings))
+                .isThrownBy(() -> SourceSettings.of("127.0.0.1:1", settings, PermittedLogins.NONE))
                 .withMessageContaining(key)
                 .withMessageNotContaining("hidden");
     }
@@ -61,7 +61,7 @@ class SourceSettingsTest {
     @ValueSource(strings = {"", "localhost", "localhost:0", "localhost:99999999999", ":1", "localhost:1,"})
     void invalidAddressIsRejected(String address) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> SourceSettings.of(address, Map.of()))
+                .isThrownBy(() -> SourceSettings.of(address, Map.of(), PermittedLogins.NONE))
                 .withMessageContaining("HOST:PORT");
     }
 
