@@ -232,7 +232,7 @@ class CompactionTest extends CompactedLog {
             append(0, Keyed.idempotent(i, 5, (short) 1, i, record("a", "v" + i)));
         }
         compact();
-        assertThat(view(0).findBatch(5, (short) 1, 1, 1, 2)).hasValue(PartitionView.GAVE_UP);
+        assertThat(view(0).findBatch(5, (short) 1, 1, 1, 0, 2)).hasValue(PartitionView.GAVE_UP);
     }
 
     @Test
@@ -244,7 +244,7 @@ class CompactionTest extends CompactedLog {
         assertThat(records(0)).containsExactly("2:a=2", "3:b=2");
         int producer = log.log.producers().find(row(0), 5);
         assertThat(log.log.producers().lastSequence(producer)).isEqualTo(1);
-        assertThat(view(0).findBatch(5, (short) 1, 0, 1, 1)).hasValue(0);
+        assertThat(view(0).findBatch(5, (short) 1, 0, 1, 0, 1)).hasValue(0);
         removeCheckpoints();
         producer = log.log.producers().find(row(0), 5);
         assertThat(log.log.producers().lastSequence(producer)).isEqualTo(1);

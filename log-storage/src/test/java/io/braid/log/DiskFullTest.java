@@ -164,7 +164,7 @@ class DiskFullTest {
             fillWithTwo(log);
             byte[] other = readOther(log);
             EntryBatch starts = new EntryBatch();
-            for (LogStartAdvance advance : log.log.retentionScan().run(keeping(100_000), log.nowMs)) {
+            for (LogStartAdvance advance : LogFixture.advances(log.log.retentionScan(), keeping(100_000), log.nowMs)) {
                 starts.addLogStart(
                         advance.topicIdMsb(), advance.topicIdLsb(), advance.partition(), 0, advance.newLogStart());
             }

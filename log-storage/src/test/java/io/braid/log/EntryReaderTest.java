@@ -171,8 +171,8 @@ class EntryReaderTest {
             long start = log.log.startLsn();
             assertThat(start).isPositive();
             assertThatThrownBy(() -> read(log, start - 1, 1000))
-                    .isInstanceOfSatisfying(LsnDeletedException.class, e -> assertThat(e.startLsn())
-                            .isEqualTo(start));
+                    .isInstanceOf(LsnDeletedException.class)
+                    .hasMessageEndingWith("starts at " + start);
             assertReadable(log, start, 50_000);
         }
     }
@@ -186,8 +186,8 @@ class EntryReaderTest {
                 for (long removed = 0; removed < 2; removed++) {
                     long from = removed;
                     assertThatThrownBy(() -> read(log, from, 1000))
-                            .isInstanceOfSatisfying(LsnDeletedException.class, e -> assertThat(e.startLsn())
-                                    .isEqualTo(2));
+                            .isInstanceOf(LsnDeletedException.class)
+                            .hasMessageEndingWith("starts at " + 2);
                 }
                 assertThat(read(log, 2, 1000).isEmpty()).isTrue();
                 log.reopen();
@@ -196,19 +196,6 @@ class EntryReaderTest {
             assertThat(log.log.startLsn()).isEqualTo(2);
             assertThatThrownBy(() -> read(log, 1, 1000)).isInstanceOf(LsnDeletedException.class);
             assertReadable(log, 2, 1000);
-        }
-    }
-
-    @Test
-    void isHotAsLongAsTheIndexIsInMemory() throws IOException {
-        try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
-            for (int i = 0; i < 100; i++) {
-                log.append(0, 1, 5_000);
-                log.maintain();
-            }
-            assertThat(log.log.entries().hot(0)).isFalse();
-            assertThat(log.log.entries().hot(99)).isTrue();
-            assertThat(log.log.entries().hot(100)).isTrue();
         }
     }
 }

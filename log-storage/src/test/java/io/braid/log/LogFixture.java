@@ -7,6 +7,9 @@ import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
+import io.braid.log.retention.LogStartAdvance;
+import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.retention.RetentionScan;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
@@ -19,6 +22,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -239,5 +244,17 @@ final class LogFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs all slices and returns their log start offsets. Memory is not bounded. */
+    public static List<LogStartAdvance> advances(RetentionScan scan, RetentionPolicy policy, long nowMs)
+            throws IOException {
+        List<LogStartAdvance> advances = new ArrayList<>();
+        RetentionScan.Slice slice;
+        do {
+            slice = scan.next(policy, nowMs);
+            advances.addAll(slice.advances());
+        } while (!slice.last());
+        return advances;
     }
 }

@@ -149,7 +149,7 @@ class RetentionChecksTest {
                 leaderEpoch++;
             } else if (random.nextInt(10) == 0) {
                 RetentionScan abandoned = log.log.retentionChecks().scan(leaderEpoch);
-                abandoned.run(settings, log.nowMs);
+                LogFixture.advances(abandoned, settings, log.nowMs);
                 abandoned.finish(false);
             }
 

@@ -67,7 +67,7 @@ class RetentionOnDiskTest {
     /** Runs one round of the node's background retention. */
     private static void retain(LogFixture log, RetentionPolicy policy) throws IOException {
         EntryBatch starts = new EntryBatch();
-        for (LogStartAdvance advance : log.log.retentionScan().run(policy, log.nowMs)) {
+        for (LogStartAdvance advance : LogFixture.advances(log.log.retentionScan(), policy, log.nowMs)) {
             starts.addLogStart(
                     advance.topicIdMsb(), advance.topicIdLsb(), advance.partition(), 0, advance.newLogStart());
         }
@@ -230,7 +230,8 @@ class RetentionOnDiskTest {
             append(log, 2, log.nowMs);
             log.log.onCommitted(log.log.nextLsn());
             append(log, 1, log.nowMs);
-            assertThat(log.log.retentionScan().run(policy, log.nowMs)).isEmpty();
+            assertThat(LogFixture.advances(log.log.retentionScan(), policy, log.nowMs))
+                    .isEmpty();
             log.log.truncateTo(log.log.nextLsn() - 1, log.nowMs);
             append(log, 1, log.nowMs - 2 * HOUR_MS);
             retain(log, policy);

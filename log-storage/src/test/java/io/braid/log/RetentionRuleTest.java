@@ -175,7 +175,7 @@ class RetentionRuleTest {
 
     private void retain(RetentionScan scan, Retention retention) throws IOException {
         EntryBatch starts = new EntryBatch();
-        for (LogStartAdvance advance : scan.run(topic -> retention, log.nowMs)) {
+        for (LogStartAdvance advance : LogFixture.advances(scan, topic -> retention, log.nowMs)) {
             starts.addLogStart(
                     advance.topicIdMsb(), advance.topicIdLsb(), advance.partition(), 0, advance.newLogStart());
         }

@@ -144,12 +144,12 @@ class SharedLogTest {
                 PartitionView view = log.view(0);
                 long newest = 6 * 12 + 3;
                 for (int sequence = 0; sequence <= 6; sequence++) {
-                    assertThat(view.findBatch(3, (short) 2, sequence, sequence, newest))
+                    assertThat(view.findBatch(3, (short) 2, sequence, sequence, 0, newest))
                             .hasValue(sequence * 12 + 3);
                 }
-                assertThat(view.findBatch(3, (short) 2, 0, 1, newest)).isEmpty();
-                assertThat(view.findBatch(3, (short) 1, 5, 5, newest)).isEmpty();
-                assertThat(view.findBatch(3, (short) 2, 4, 5, newest)).isEmpty();
+                assertThat(view.findBatch(3, (short) 2, 0, 1, 0, newest)).isEmpty();
+                assertThat(view.findBatch(3, (short) 1, 5, 5, 0, newest)).isEmpty();
+                assertThat(view.findBatch(3, (short) 2, 4, 5, 0, newest)).isEmpty();
                 log.reopen();
             }
         }
@@ -159,8 +159,8 @@ class SharedLogTest {
     void aBatchIsFoundAfterHundredsOfLaterOnes() throws Exception {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             appendInTurn(log, 2, 400);
-            assertThat(log.view(0).findBatch(1, (short) 2, 3, 3, 799)).hasValue(7);
-            assertThat(log.view(0).findBatch(1, (short) 2, 3, 4, 799)).isEmpty();
+            assertThat(log.view(0).findBatch(1, (short) 2, 3, 3, 0, 799)).hasValue(7);
+            assertThat(log.view(0).findBatch(1, (short) 2, 3, 4, 0, 799)).isEmpty();
         }
     }
 
@@ -189,8 +189,8 @@ class SharedLogTest {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             appendInTurn(log, 60, 3);
             PartitionView view = log.view(0);
-            assertThat(view.findBatch(0, (short) 2, 1, 1, 2 * 60)).hasValue(60);
-            assertThat(view.findBatch(0, (short) 2, 0, 0, 2 * 60)).hasValue(PartitionView.GAVE_UP);
+            assertThat(view.findBatch(0, (short) 2, 1, 1, 0, 2 * 60)).hasValue(60);
+            assertThat(view.findBatch(0, (short) 2, 0, 0, 0, 2 * 60)).hasValue(PartitionView.GAVE_UP);
         }
     }
 
@@ -199,14 +199,14 @@ class SharedLogTest {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             appendInTurn(log, 1, 8);
             deleteBefore(log, 3);
-            assertThat(log.view(0).findBatch(0, (short) 2, 2, 2, 7))
+            assertThat(log.view(0).findBatch(0, (short) 2, 2, 2, 0, 7))
                     .as("sixth newest")
                     .isEmpty();
             deleteBefore(log, 4);
-            assertThat(log.view(0).findBatch(0, (short) 2, 3, 3, 7)).hasValue(PartitionView.GAVE_UP);
-            assertThat(log.view(0).findBatch(0, (short) 2, 4, 4, 7)).hasValue(4);
+            assertThat(log.view(0).findBatch(0, (short) 2, 3, 3, 0, 7)).hasValue(PartitionView.GAVE_UP);
+            assertThat(log.view(0).findBatch(0, (short) 2, 4, 4, 0, 7)).hasValue(4);
             deleteBefore(log, 8);
-            assertThat(log.view(0).findBatch(0, (short) 2, 6, 6, 7)).hasValue(PartitionView.GAVE_UP);
+            assertThat(log.view(0).findBatch(0, (short) 2, 6, 6, 0, 7)).hasValue(PartitionView.GAVE_UP);
         }
     }
 

@@ -105,7 +105,7 @@ class WeekInMinutesTest {
 
         void retain() throws IOException {
             EntryBatch starts = new EntryBatch();
-            for (LogStartAdvance advance : log.retentionScan().run(policy, nowMs)) {
+            for (LogStartAdvance advance : LogFixture.advances(log.retentionScan(), policy, nowMs)) {
                 starts.addLogStart(
                         advance.topicIdMsb(), advance.topicIdLsb(), advance.partition(), 0, advance.newLogStart());
                 Deque<Batch> batches = live.get((int) advance.topicIdLsb() * PARTITIONS + advance.partition());

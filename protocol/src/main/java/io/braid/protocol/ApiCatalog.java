@@ -58,15 +58,6 @@ public final class ApiCatalog {
     }
 
     /**
-     * Returns whether this key and version are supported. Produce versions 0 to 2 count as supported, although such
-     * requests always get an error response.
-     */
-    public boolean supports(short apiKey, short version) {
-        Optional<Api> api = api(apiKey);
-        return api.isPresent() && api.get().supports(version);
-    }
-
-    /**
      * Returns the name of a key for metrics and logs. All unsupported keys are named {@code UNKNOWN}, which bounds
      * metric cardinality.
      */

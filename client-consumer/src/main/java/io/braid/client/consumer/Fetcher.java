@@ -42,11 +42,6 @@ final class Fetcher {
     private final ScanFetches scanFetches;
     private RoutingTable table = RoutingTable.EMPTY;
 
-    /** Creates a fetcher that never scans. */
-    Fetcher(FetchSettings settings) {
-        this(settings, Integer.MAX_VALUE);
-    }
-
     Fetcher(FetchSettings settings, int scanThreshold) {
         received = new ReceivedChunks(settings);
         sessions = new FetchSessions(settings, received);

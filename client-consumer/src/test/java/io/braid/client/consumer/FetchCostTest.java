@@ -20,8 +20,10 @@ class FetchCostTest {
     private static final short VERSION = 17;
 
     private final SimulatedLog log = new SimulatedLog();
-    private final Fetcher fetcher = new Fetcher(new FetchSettings(
-            4 << 20, 1 << 20, 32 << 20, 0, 20_000_000, 1_000_000_000, 0, false, false, OffsetReset.earliest()));
+    private final Fetcher fetcher = new Fetcher(
+            new FetchSettings(
+                    4 << 20, 1 << 20, 32 << 20, 0, 20_000_000, 1_000_000_000, 0, false, false, OffsetReset.earliest()),
+            Integer.MAX_VALUE);
 
     private FetchSession.Call next() {
         assertThat(fetcher.sessions().sendable(0)).hasSize(1);

@@ -33,7 +33,7 @@ class FetcherPropertyTest {
     /** One randomized run. */
     private static final class World {
         final Random random;
-        final Fetcher fetcher = new Fetcher(SETTINGS);
+        final Fetcher fetcher = new Fetcher(SETTINGS, Integer.MAX_VALUE);
         final List<SimulatedLog> logs = new ArrayList<>();
         final List<SimulatedBroker> brokers = new ArrayList<>();
         final Map<FetchSession.Call, FetchResponseData> responses = new HashMap<>();

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 class LookupResponseHandlerTest {
     private static final TopicPartition AT = new TopicPartition("t", 0);
 
-    private final Fetcher fetcher = new Fetcher(new FetchSettings(
-            4 << 20, 1 << 20, 32 << 20, 0, 20_000_000, 1_000_000_000, 0, false, false, OffsetReset.latest()));
+    private final Fetcher fetcher = new Fetcher(
+            new FetchSettings(
+                    4 << 20, 1 << 20, 32 << 20, 0, 20_000_000, 1_000_000_000, 0, false, false, OffsetReset.latest()),
+            Integer.MAX_VALUE);
     private AssignedPartition partition;
 
     @BeforeEach

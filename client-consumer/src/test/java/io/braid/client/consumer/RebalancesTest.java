@@ -15,8 +15,9 @@ import org.junit.jupiter.api.Test;
 class RebalancesTest {
     private static final PartitionSet SET = PartitionSet.range("t", Uuid.ZERO_UUID, 0, 2);
 
-    private final SharedFetcher shared = new SharedFetcher(
-            new Fetcher(new FetchSettings(1000, 1000, 8000, 300, 20, 100, 500, false, false, OffsetReset.earliest())));
+    private final SharedFetcher shared = new SharedFetcher(new Fetcher(
+            new FetchSettings(1000, 1000, 8000, 300, 20, 100, 500, false, false, OffsetReset.earliest()),
+            Integer.MAX_VALUE));
     private final AppTasks tasks = new AppTasks(shared::signal);
     private final List<String> notified = new ArrayList<>();
     private final Rebalances rebalances = new Rebalances(

@@ -3,9 +3,10 @@ package io.braid.cli.connection;
 import io.braid.cli.console.Failure;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Waits for futures of the Kafka client library. */
+/** Waits for futures and between retries. An interrupt throws Kafka's {@link InterruptException}. */
 public final class KafkaFutures {
 
     private KafkaFutures() {}
@@ -16,6 +17,14 @@ public final class KafkaFutures {
             return response.get();
         } catch (ExecutionException e) {
             throw Failure.root(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    public static void pause(long time, TimeUnit unit) {
+        try {
+            unit.sleep(time);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }

@@ -1,5 +1,6 @@
 package io.braid.cli.consume;
 
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
 import io.braid.cli.offsets.StartOffset;
@@ -13,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Reads partitions without a group and prints their records. Confined to one thread.
@@ -149,7 +149,7 @@ final class TopicReader {
             }
             long tookNs = System.nanoTime() - beganNs;
             if (!readNewRecords(0, partitions.size(), false)) {
-                pause(tookNs); // limits the load on the brokers
+                KafkaFutures.pause(tookNs, TimeUnit.NANOSECONDS); // limits the load on the brokers
             }
         }
     }
@@ -167,14 +167,6 @@ final class TopicReader {
     /** Returns whether a record follows those that a read to the end has printed. */
     boolean isUnread(ConsumerRecord<byte[], byte[]> record) {
         return record.offset() >= ends.get(partitions.indexOf(record.topicPartition()));
-    }
-
-    private static void pause(long forNs) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(forNs);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
     }
 
     /** Reads the partitions in an index range to their known end offsets. Returns whether any had new records. */

@@ -1,6 +1,7 @@
 package io.braid.cli.offsets;
 
 import io.braid.broker.operations.PartitionOperations;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
 import io.braid.cli.connection.PageClient;
 import io.braid.client.ClusterClient;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -61,7 +61,7 @@ public final class ViewShifts {
                     throw e;
                 }
                 cluster.refresh();
-                pause();
+                KafkaFutures.pause(RETRY_MS, TimeUnit.MILLISECONDS);
             }
         }
         return shifts.shifted;
@@ -110,14 +110,6 @@ public final class ViewShifts {
             if (left != 0 && response.offset() != query.offset()) {
                 pending.put(partition, ViewQuery.shift(response.offset(), left));
             }
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
         }
     }
 }

@@ -5,17 +5,16 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.NodeLauncher;
+import io.braid.log.disk.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -88,7 +87,7 @@ public final class RehearseCommand implements Callable<Integer> {
             rehearseAlone(directory.resolve("alone"));
             rehearseCluster(directory.resolve("cluster"));
         } finally {
-            delete(directory);
+            DurableFiles.deleteTree(directory);
         }
         return ExitCode.DONE;
     }
@@ -172,19 +171,5 @@ public final class RehearseCommand implements Callable<Integer> {
                 command.size() < 2 || command.contains("--help") ? Stream.empty() : Stream.of("--bootstrap", bootstrap);
         return commandLine.applyAsInt(
                 scratch, Stream.concat(command.stream(), tail).toArray(String[]::new));
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder()).forEach(RehearseCommand::deleteOne);
-        }
-    }
-
-    private static void deleteOne(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -4,6 +4,7 @@ import io.braid.broker.config.RuleName;
 import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.TopicSums;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Progress;
 import io.braid.client.TopicPages;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
@@ -265,7 +265,7 @@ final class PagedTopicCatalog implements TopicCatalog {
             DeletePrefixResponse page = PageClient.await(
                     pages.anyBroker("a page").request(request, PageApis.VERSION, DeletePrefixResponse.class));
             if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
-                backOff();
+                KafkaFutures.pause(1, TimeUnit.SECONDS);
                 continue;
             }
             deleted += page.deleted();
@@ -278,15 +278,6 @@ final class PagedTopicCatalog implements TopicCatalog {
             failed.accept(prefix, new TopicAuthorizationException("not authorized to delete " + rejected + " topics"));
         }
         return deleted;
-    }
-
-    /** Backs off while the controller mutation quota is exhausted. */
-    private static void backOff() {
-        try {
-            TimeUnit.SECONDS.sleep(1);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
     }
 
     @Override

@@ -116,10 +116,6 @@ public final class Sweeper {
      * @param catalog the last one that the leader's log names. The leader must have no objects that it still intends
      *     to publish
      */
-    public void sweep(ObjectStore store, Catalog catalog) throws StoreException {
-        sweep(store, catalog, (listing, garbage) -> Set.of());
-    }
-
     void sweep(ObjectStore store, Catalog catalog, Guard guard) throws StoreException {
         long startMs = monotonicMs.getAsLong();
         Set<ObjectName> needed = catalog.names();

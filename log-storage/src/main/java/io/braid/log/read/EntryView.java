@@ -19,7 +19,6 @@ public final class EntryView {
     private final long startLsn;
     private final long nextLsn;
     private final LogOffsets offsets;
-    private final long hotLsn;
     private final Segment active;
     private final long activeEndPosition;
     private final LsnMarks activeMarks;
@@ -44,11 +43,6 @@ public final class EntryView {
         this.active = active;
         this.activeEndPosition = active == null ? 0 : active.endPosition();
         this.activeMarks = active == null ? LsnMarks.NONE : active.rows().marks();
-        int oldest = segments.size();
-        while (oldest > 0 && !segments.get(oldest - 1).isSealed()) {
-            oldest--;
-        }
-        this.hotLsn = oldest == segments.size() ? nextLsn : segments.get(oldest).firstLsn();
     }
 
     /** Returns the lowest LSN from which all entries are readable. */
@@ -80,11 +74,6 @@ public final class EntryView {
     /** Throws if the set of compacted segments has changed since this view was taken. */
     public void checkNotCompacted() throws SegmentDeletedException {
         compacted.verify();
-    }
-
-    /** Returns whether the entries from {@code lsn} on are recent and almost certainly in the page cache. */
-    public boolean hot(long lsn) {
-        return lsn >= hotLsn;
     }
 
     /** The visible part of a segment: the entries below {@code endLsn}, which end at {@code endPosition}. */

@@ -8,15 +8,7 @@ import java.io.IOException;
 public final class LsnDeletedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final long startLsn;
-
     LsnDeletedException(long lsn, long startLsn) {
         super("LSN " + lsn + " has been deleted; the log starts at " + startLsn);
-        this.startLsn = startLsn;
-    }
-
-    /** Returns the lowest readable LSN. */
-    public long startLsn() {
-        return startLsn;
     }
 }

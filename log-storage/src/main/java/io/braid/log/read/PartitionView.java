@@ -392,16 +392,11 @@ public final class PartitionView implements ReadableRecords {
      * <p>Unlike Kafka, it goes beyond the producer's last {@value #PRODUCER_BATCHES} batches. A producer keeps writing to
      * a new leader while the old one has not responded, and would otherwise retry the older batch until it times out.
      *
+     * @param copiedEnd the offset at which the search stops, because batches below it have another cluster's producers
      * @param newestOffset the last offset of the producer's newest batch
      * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search reached its
      *     limit or removed records within the last {@value #PRODUCER_BATCHES} batches
      */
-    public OptionalLong findBatch(long producerId, short epoch, int baseSequence, int lastSequence, long newestOffset)
-            throws IOException {
-        return findBatch(producerId, epoch, baseSequence, lastSequence, 0, newestOffset);
-    }
-
-    /** Like the other overload, but stops at {@code copiedEnd}, below which batches have another cluster's producers. */
     public OptionalLong findBatch(
             long producerId, short epoch, int baseSequence, int lastSequence, long copiedEnd, long newestOffset)
             throws IOException {

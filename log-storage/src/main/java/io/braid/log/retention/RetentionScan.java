@@ -1,7 +1,6 @@
 package io.braid.log.retention;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -35,15 +34,4 @@ public interface RetentionScan {
      * @param applied whether all slices were appended, so that the next scan need not repeat this one's work
      */
     default void finish(boolean applied) {}
-
-    /** Runs all slices and returns their log start offsets. Memory is not bounded. */
-    default List<LogStartAdvance> run(RetentionPolicy policy, long nowMs) throws IOException {
-        List<LogStartAdvance> advances = new ArrayList<>();
-        Slice slice;
-        do {
-            slice = next(policy, nowMs);
-            advances.addAll(slice.advances());
-        } while (!slice.last());
-        return advances;
-    }
 }

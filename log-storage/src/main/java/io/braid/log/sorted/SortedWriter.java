@@ -88,12 +88,8 @@ public final class SortedWriter implements AutoCloseable {
      * Starts a partition, whose key must be above all earlier keys.
      *
      * @param previous the ordinal of the partition's previous segment, or -1
+     * @param state identifies the copied batches, which a replay must distinguish from the others
      */
-    public void begin(PartitionKey partition, int previous) throws IOException {
-        begin(partition, previous, CopyState.NONE);
-    }
-
-    /** Starts a partition that may have copied batches, which a replay must be able to tell from the others. */
     public void begin(PartitionKey partition, int previous, CopyState state) throws IOException {
         boolean hasCopies = state.endOffset() > 0;
         if (hasCopies && !packed) {

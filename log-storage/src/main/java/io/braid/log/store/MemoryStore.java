@@ -76,13 +76,6 @@ public final class MemoryStore implements ObjectStore {
         return List.copyOf(objects.keySet());
     }
 
-    /** Returns the size of all objects. */
-    public long bytes() {
-        return objects.values().stream()
-                .mapToLong(object -> object.bytes().capacity())
-                .sum();
-    }
-
     /** Flips one byte of a stored object. A second call repairs it. */
     public void flip(String key, int position) {
         flip(objects.get(key).bytes(), position);

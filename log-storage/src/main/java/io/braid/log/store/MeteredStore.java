@@ -2,7 +2,6 @@ package io.braid.log.store;
 
 import io.braid.protocol.runtime.NodeClock;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -20,13 +19,8 @@ public final class MeteredStore extends InterceptingStore {
         }
     }
 
-    /** A failed request. */
-    public record Failure(long timeMs, StoreOperation operation, StoreException.Kind kind, String message) {}
-
     private final NodeClock clock;
     private final Map<StoreOperation, Totals> totals = new ConcurrentHashMap<>();
-    private volatile Optional<Failure> lastFailure = Optional.empty();
-    private volatile long lastSuccessMs = -1;
 
     public MeteredStore(NodeClock clock, ObjectStore store) {
         super(store);
@@ -37,16 +31,6 @@ public final class MeteredStore extends InterceptingStore {
         return totals.getOrDefault(operation, Totals.NONE);
     }
 
-    /** Returns the latest failure, even if requests have succeeded since. */
-    public Optional<Failure> lastFailure() {
-        return lastFailure;
-    }
-
-    /** Returns the time of the latest successful request, or -1. */
-    public long lastSuccessMs() {
-        return lastSuccessMs;
-    }
-
     @Override
     protected void intercept(StoreOperation operation, Request request) throws StoreException {
         long start = clock.nowNs();
@@ -54,14 +38,8 @@ public final class MeteredStore extends InterceptingStore {
         int errors = 0;
         try {
             bytes = request.send();
-            lastSuccessMs = clock.wallMs();
         } catch (StoreException e) {
-            if (e.kind() == StoreException.Kind.MISSING) {
-                lastSuccessMs = clock.wallMs();
-            } else {
-                errors = 1;
-                lastFailure = Optional.of(new Failure(clock.wallMs(), operation, e.kind(), e.getMessage()));
-            }
+            errors = e.kind() == StoreException.Kind.MISSING ? 0 : 1;
             throw e;
         } finally {
             totals.merge(operation, new Totals(1, bytes, errors, clock.nowNs() - start), Totals::plus);

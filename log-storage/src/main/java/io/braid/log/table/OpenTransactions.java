@@ -229,13 +229,6 @@ final class OpenTransactions {
         }
     }
 
-    long heapBytes() {
-        return rows.heapBytes()
-                + byBoth.heapBytes()
-                + 8L * firstOfPartition.capacity()
-                + 16L * firstOfProducer.capacity();
-    }
-
     private static int hash(int partition, long producerId) {
         long hash = (producerId + partition * 0x9E3779B97F4A7C15L) * 0xD6E8FEB86659FD93L;
         hash = (hash ^ (hash >>> 32)) * 0x9E3779B97F4A7C15L;

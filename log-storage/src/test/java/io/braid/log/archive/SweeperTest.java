@@ -17,6 +17,7 @@ import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
 import io.braid.log.table.ArchiveMarks.CatalogMark;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,7 +63,7 @@ class SweeperTest {
         nowMs += ms;
         catalogLsn += next(true, true) == Step.CONFIRM ? 1 : 0;
         if (next(true, true) == Step.SWEEP) {
-            sweeper.sweep(store, current);
+            sweeper.sweep(store, current, (listing, garbage) -> Set.of());
         }
     }
 

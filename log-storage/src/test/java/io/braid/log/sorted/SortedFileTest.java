@@ -11,6 +11,7 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.rows.ScratchDirectory;
+import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -75,7 +76,7 @@ class SortedFileTest {
         Path file = directory.resolve(String.format("sorted-%010d.log", number));
         try (SortedWriter writer = new SortedWriter(file, 3, TAG, List.of(), packed, FileStep.NONE)) {
             for (var one : all.entrySet()) {
-                writer.begin(one.getKey(), one.getKey().partition() % 3);
+                writer.begin(one.getKey(), one.getKey().partition() % 3, CopyState.NONE);
                 for (Entry entry : one.getValue()) {
                     writer.add(entry.lsn(), entry.batch());
                 }

@@ -47,10 +47,6 @@ public final class ClientTelemetry implements Component {
         scheduler.every(EXPIRY_INTERVAL_MS, pushed::expire);
     }
 
-    public PushedMetrics pushed() {
-        return pushed;
-    }
-
     public PushTelemetryHandler pushHandler() {
         return push;
     }

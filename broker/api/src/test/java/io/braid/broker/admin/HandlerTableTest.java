@@ -25,12 +25,10 @@ class HandlerTableTest {
                 .build(HandlerTable.Guard.NONE);
 
         assertThat(table.catalog().apis()).hasSize(2);
-        assertThat(table.catalog().supports(ApiKeys.METADATA.id, (short) 13)).isTrue();
-        assertThat(table.catalog().supports(ApiKeys.INIT_PRODUCER_ID.id, (short) 0))
-                .isFalse();
-        assertThat(table.catalog().supports(ApiKeys.INIT_PRODUCER_ID.id, (short) 6))
-                .isTrue();
-        assertThat(table.catalog().supports(ApiKeys.PRODUCE.id, (short) 9)).isFalse();
+        assertThat(supports(table, ApiKeys.METADATA.id, (short) 13)).isTrue();
+        assertThat(supports(table, ApiKeys.INIT_PRODUCER_ID.id, (short) 0)).isFalse();
+        assertThat(supports(table, ApiKeys.INIT_PRODUCER_ID.id, (short) 6)).isTrue();
+        assertThat(supports(table, ApiKeys.PRODUCE.id, (short) 9)).isFalse();
     }
 
     @Test
@@ -104,5 +102,9 @@ class HandlerTableTest {
         handler.handle(Fixture.context(
                 ApiKeys.LIST_PARTITION_REASSIGNMENTS, (short) 0, new ListPartitionReassignmentsRequestData(), replies));
         return Errors.forCode(((ListPartitionReassignmentsResponseData) replies.responses.get(0)).errorCode());
+    }
+
+    private static boolean supports(HandlerTable table, short key, short version) {
+        return table.catalog().api(key).filter(api -> api.supports(version)).isPresent();
     }
 }

@@ -75,7 +75,7 @@ final class ConfigurationPage {
             if (!section.text().isEmpty()) {
                 page.append(section.text()).append("\n\n");
             }
-            if (section.isUnused()) {
+            if (isUnused(section)) {
                 unused(section);
                 continue;
             }
@@ -127,5 +127,10 @@ final class ConfigurationPage {
                     .append(alias.factor() == 1 ? "" : " * " + alias.factor())
                     .append(" |\n");
         }
+    }
+
+    /** Returns whether the keys have no description other than the reason why they have no effect. */
+    private static boolean isUnused(ConfigTable.Section section) {
+        return section.keys().stream().allMatch(key -> key.doc().isEmpty());
     }
 }

@@ -99,7 +99,7 @@ final class FileCases {
         String line = choices.string("alice") + "=" + choices.string("SCRAM-SHA-256") + "=[iterations="
                 + choices.string("4096") + "," + fields + "]\n";
         Path file = write("users", maybeMutated(choices, line));
-        check("users file", () -> InitialUsers.read(file.toString()));
+        check("users file", () -> InitialUsers.read(file.toString(), ""));
     }
 
     private void pem(Choices choices) throws IOException {

@@ -40,16 +40,11 @@ public final class InitialUsers {
     }
 
     /**
-     * Reads the file.
+     * Reads the file, and adds the users that {@code inline} defines in the same format.
      *
      * @param file the path, or an empty string for no users
      * @throws IOException with a one-line message that describes the problem
      */
-    public static InitialUsers read(String file) throws IOException {
-        return read(file, "");
-    }
-
-    /** Reads the file, and adds the users that {@code inline} defines in the same format. */
     public static InitialUsers read(String file, String inline) throws IOException {
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = new TreeMap<>();
         try {

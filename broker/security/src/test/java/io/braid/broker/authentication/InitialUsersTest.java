@@ -24,7 +24,7 @@ class InitialUsersTest {
 
     private InitialUsers read(String text) throws IOException {
         return InitialUsers.read(
-                Files.writeString(directory.resolve("users"), text).toString());
+                Files.writeString(directory.resolve("users"), text).toString(), "");
     }
 
     @Test
@@ -76,7 +76,7 @@ class InitialUsersTest {
 
     @Test
     void missingFileIsReported() {
-        assertThatThrownBy(() -> InitialUsers.read("/no/such/file"))
+        assertThatThrownBy(() -> InitialUsers.read("/no/such/file", ""))
                 .hasMessage("sasl.initial.users.file=/no/such/file: cannot read /no/such/file: no such file");
     }
 }

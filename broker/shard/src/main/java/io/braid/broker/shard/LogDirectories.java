@@ -37,11 +37,6 @@ public final class LogDirectories {
     private final ShardDirectoryMap homes; // guarded by itself
     private final Set<Uuid> reportedFailed = new HashSet<>(); // Owned by the polling thread.
 
-    /** Creates an instance in which all directories are usable and are given in the order of their paths. */
-    public LogDirectories(List<Path> paths, List<LogDirectory> directories) throws IOException {
-        this(paths, byPath(paths, directories));
-    }
-
     /**
      * Discovers the shards in the directories.
      *
@@ -84,14 +79,6 @@ public final class LogDirectories {
         if (changed) {
             save();
         }
-    }
-
-    private static Map<Path, LogDirectory> byPath(List<Path> paths, List<LogDirectory> directories) {
-        Map<Path, LogDirectory> map = new LinkedHashMap<>();
-        for (int i = 0; i < directories.size(); i++) {
-            map.put(paths.get(i), directories.get(i));
-        }
-        return map;
     }
 
     /** Returns the newest intact copy of the shard mapping in any directory. */

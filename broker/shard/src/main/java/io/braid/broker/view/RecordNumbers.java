@@ -1,14 +1,14 @@
 package io.braid.broker.view;
 
 /** Writes varints in the format that {@link VarintReader} reads. Stateless. */
-final class RecordNumbers {
+public final class RecordNumbers {
     /** The maximum size of a varint. */
-    static final int MAX_BYTES = 10;
+    public static final int MAX_BYTES = 10;
 
     private RecordNumbers() {}
 
     /** Writes a number, which must fit in the array, and returns the position after it. */
-    static int write(long number, byte[] bytes, int at) {
+    public static int write(long number, byte[] bytes, int at) {
         long left = (number << 1) ^ (number >> 63);
         int to = at;
         while ((left & ~0x7fL) != 0) {

@@ -135,7 +135,7 @@ final class TwoBrokers implements AutoCloseable {
         Shards created = new Shards(
                 TestClocks.ahead(skippedMs::get),
                 new ReplicaConfig(id, FlushMode.REPLICATED, MAX_LAG_MS),
-                new LogDirectories(List.of(path), List.of(directory)),
+                new LogDirectories(List.of(path), Map.of(path, directory)),
                 1,
                 controller::submit,
                 ShardEvents.NONE);

@@ -3,6 +3,7 @@ package io.braid.cli.mirror.verify;
 import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.RequestSender;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -256,7 +256,7 @@ final class ClusterReader implements AutoCloseable {
                 break;
             }
             cluster.eventLoop().execute(cluster::refresh);
-            pause(RETRY_DELAY_MS);
+            KafkaFutures.pause(RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
         }
         pending.forEach(partition -> results.put(
                 partition,
@@ -299,14 +299,6 @@ final class ClusterReader implements AutoCloseable {
             return new OffsetOutOfRangeException(message);
         }
         return error instanceof TimeoutException ? new TimeoutException(message) : new KafkaException(message);
-    }
-
-    static void pause(long ms) {
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.braid.cli.mirror.verify;
 
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.ClusterReader.Result;
@@ -229,7 +230,7 @@ public final class Verification implements AutoCloseable {
                 wait = Collections.min(List.of(wait, SHORT_WAIT));
                 return;
             }
-            ClusterReader.pause(POLL_MS);
+            KafkaFutures.pause(POLL_MS, TimeUnit.MILLISECONDS);
             refresh.accept(items);
         }
     }

@@ -70,17 +70,12 @@ class MemoryStoreTest extends StoreContract {
         store.put("a", SMALL);
         store.read("a", 1, ByteBuffer.allocate(2));
         failure(Kind.MISSING, () -> store.get("b", 3));
-        assertThat(metered.lastFailure()).isEmpty();
 
-        clock.set(2);
         memory.inject(Fault.DENIED);
-        String message = failure(Kind.MISCONFIGURED, () -> store.get("a", 3));
+        failure(Kind.MISCONFIGURED, () -> store.get("a", 3));
 
         assertThat(metered.totals(StoreOperation.GET))
                 .extracting("requests", "bytes", "errors")
                 .containsExactly(3L, 2L, 1L);
-        assertThat(metered.lastSuccessMs()).isEqualTo(1);
-        assertThat(metered.lastFailure())
-                .contains(new MeteredStore.Failure(2, StoreOperation.GET, Kind.MISCONFIGURED, message));
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.coordinator.RecordFormat;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.broker.share.QueueId;
+import io.braid.broker.view.RecordNumbers;
 import io.braid.controller.UnknownFormatException;
 import io.braid.protocol.message.MalformedException;
 import java.nio.BufferUnderflowException;
@@ -23,7 +24,6 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
 
     private static final short VERSION = 0;
     private static final int HEADER_BYTES = Short.BYTES + 1;
-    private static final int MAX_VARLONG_BYTES = 10;
     private static final int TYPICAL_ROW_BYTES = 24;
     private static final Row.Table[] TABLES = Row.Table.values();
 
@@ -50,34 +50,24 @@ public final class QueueRecordFormat implements RecordFormat<QueueRecord>, Recor
         if (record.isDeletion()) {
             return null;
         }
+        // An array avoids the per-byte cost of a buffer, because an ordered queue writes rows for each record.
         byte[] value =
                 new byte[HEADER_BYTES + TYPICAL_ROW_BYTES * (2 + record.rows().size())];
         ByteBuffer.wrap(value).putShort(VERSION).put((byte) (record.replaces() ? 1 : 0));
         int at = HEADER_BYTES;
         for (Row row : record.rows()) {
-            int maxEnd = at + 1 + MAX_VARLONG_BYTES * (2 + row.width());
+            int maxEnd = at + 1 + RecordNumbers.MAX_BYTES * (2 + row.width());
             if (maxEnd > value.length) {
                 value = Arrays.copyOf(value, 2 * maxEnd);
             }
             value[at++] = (byte) row.table().ordinal();
-            at = writeVarlong(row.key(), value, at);
-            at = writeVarlong(row.width(), value, at);
+            at = RecordNumbers.write(row.key(), value, at);
+            at = RecordNumbers.write(row.width(), value, at);
             for (int i = 0; i < row.width(); i++) {
-                at = writeVarlong(row.field(i), value, at);
+                at = RecordNumbers.write(row.field(i), value, at);
             }
         }
         return Arrays.copyOf(value, at);
-    }
-
-    /** Returns the index after the number. Avoids the per-byte cost of a buffer, because an ordered queue writes rows for each record. */
-    private static int writeVarlong(long number, byte[] out, int start) {
-        int at = start;
-        long zigzag = (number << 1) ^ (number >> 63);
-        for (; (zigzag & ~0x7fL) != 0; zigzag >>>= 7) {
-            out[at++] = (byte) (zigzag | 0x80);
-        }
-        out[at] = (byte) zigzag;
-        return at + 1;
     }
 
     @Override
