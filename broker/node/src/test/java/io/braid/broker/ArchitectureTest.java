@@ -87,8 +87,10 @@ class ArchitectureTest {
             "ThreadTimer",
             "Workers",
             "GroupCoordinator",
-            "GroupService",
-            "GroupStatsCollector",
+            "FollowerCheckpoints",
+"OffsetFileLease",
+"GroupService",
+"GroupStatsCollector",
             "LagSweep",
             "LagSweeper");
 

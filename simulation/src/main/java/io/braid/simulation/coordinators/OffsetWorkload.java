@@ -1,5 +1,6 @@
 package io.braid.simulation.coordinators;
 
+import io.braid.broker.coordinator.CheckpointPass;
 import io.braid.broker.group.OffsetStorage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
@@ -10,10 +11,13 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.topics.TopicClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** Plain and transactional offset commits, with limits so low that a few offsets reach the runs, overflow and checkpoints. */
 public final class OffsetWorkload implements Workload {
@@ -48,6 +52,13 @@ public final class OffsetWorkload implements Workload {
             minRecords.setLong(call.self(), 50);
             return call.proceed();
         });
+Probes.after("io.braid.broker.group.CheckpointSchedule.onPassed", call -> {
+if (call.argument(CheckpointPass.Result.class).checkpoint().isPresent()) { world.tally.count("offset checkpoints on followers"); }
+});
+Probes.after("io.braid.broker.group.FollowerCheckpoints$Follower.onFailed", call -> {
+Exception reason = call.argument(Exception.class);
+world.check(reason instanceof IOException || reason instanceof UncheckedIOException || reason instanceof CorruptRecordException, "only I/O fails a follower's checkpoint", reason::toString);
+});
     }
 
     @Override

@@ -42,7 +42,10 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
         return Optional.empty();
     }
 
-    /** Replays a record from the log. */
+    /** Returns the number of new records that justify the cost of a checkpoint of the current state. */
+default long checkpointInterval() { return Long.MAX_VALUE; }
+
+/** Replays a record from the log. */
     void apply(R record);
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.broker.coordinator;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,7 +46,14 @@ public interface CoordinatorLog {
         read(partition, sink);
     }
 
-    /** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
+    /**
+     * Returns this broker's records of a partition, also on a follower. Blocks.
+     *
+     * @throws IOException if the replica is unavailable
+     */
+ReplicaRecords replica(int partition) throws IOException;
+
+/** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
     void deleteBefore(int partition, long offset);
 
     /** Receives the result of an append: the batch's base offset and the next offset, both -1 after an error. */

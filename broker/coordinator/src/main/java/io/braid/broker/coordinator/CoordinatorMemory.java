@@ -111,7 +111,9 @@ public final class CoordinatorMemory {
         available = bytes;
     }
 
-    public long ceilingBytes() {
+    long availableBytes() { return available.getAsLong(); }
+
+public long ceilingBytes() {
         return ceiling;
     }
 

@@ -363,10 +363,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         try {
             result = computation.compute();
         } catch (RuntimeException | StackOverflowError e) {
-            LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
             computation.fail(Errors.COORDINATOR_NOT_AVAILABLE);
             log.runUnconditionally(partition, nowMs -> {
-                if (startedIn == incarnation) {
+                if (startedIn == incarnation) { // A discarded core's writes fail once another core has its files.
+LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
                     discardsCheckpoint = computation.kind() == Computation.Kind.READING;
                     restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs);
                 }

@@ -170,7 +170,12 @@ public final class MemoryAccount {
         return memory.usedBytes() > memory.ceilingBytes() && bytes > memory.ceilingBytes() / ALWAYS_LOADS;
     }
 
-    void endLoad() {
+    /** Returns whether a follower must stop replaying, so that the leaders on this node keep their memory. */
+boolean exceedsBudget() {
+return memory.usedBytes() > memory.availableBytes() && bytes > memory.ceilingBytes() / ALWAYS_LOADS;
+}
+
+void endLoad() {
         loading = false;
         memory.loading.addAndGet(-bytes);
         memory.active.addAndGet(bytes);

@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -70,7 +72,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
             List<R> records = new ArrayList<>();
             for (MutableRecordBatch batch :
                     MemoryRecords.readableRecords(batches).batches()) {
-                last = new LogPosition(batch.baseOffset(), batch.nextOffset(), (int) batch.checksum());
+                last = LogPosition.of(batch);
                 if (checkpoint != null) {
                     if (last.equals(checkpoint)) {
                         checkpoint = null;
@@ -80,15 +82,8 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
                     }
                     continue;
                 }
-                for (Record record : batch) {
-                    byte[] key = Utils.toArray(record.key());
-                    R read = format.read(key, record.hasValue() ? Utils.toArray(record.value()) : null);
-                    if (read != null) {
-                        records.add(read);
-                    }
-                    outdated |= format.wasOutdated(key);
-                    count++;
-                }
+                outdated |= decode(format, batch, records::add);
+count += batch.countOrNull();
             }
             if (!chunkPermits.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, chunkPermits::release)) {
                 fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread cannot keep up with the replay");
@@ -102,7 +97,19 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
         return !failed;
     }
 
-    @Override
+    /** Passes on the records of a batch, except obsolete ones, and returns whether any uses an older layout. */
+static <R> boolean decode(RecordFormat<R> format, RecordBatch batch, Consumer<R> records) {
+boolean outdated = false;
+for (Record record : batch) {
+byte[] key = Utils.toArray(record.key());
+R read = format.read(key, record.hasValue() ? Utils.toArray(record.value()) : null);
+if (read != null) { records.accept(read); }
+outdated |= format.wasOutdated(key);
+}
+return outdated;
+}
+
+@Override
     public void end(long logStartOffset, long nextOffset) {
         if (checkpoint != null) {
             mismatch();

@@ -34,14 +34,18 @@ final class GroupCheckpoints {
         this.layout = layout;
     }
 
-    /** Captures the state if a checkpoint is due. The result creates the computation that writes it. */
+    /** Returns the number of new records after which a checkpoint is due. */
+long interval() { return Math.max(store.storage().limits().checkpointRecords(), NEW_RECORDS_PER_ENTRY * (heapRecords() + store.pageCount())); }
+
+private long heapRecords() { return state.size() - store.offsets(); }
+
+/** Captures the state if a checkpoint is due. The result creates the computation that writes it. */
     Optional<Function<LogPosition, Computation<GroupRequest>>> capture(long newRecords) {
         long minRecords = store.storage().limits().checkpointRecords();
-        long heapRecords = state.size() - store.offsets();
         boolean worthwhile = store.offsets() >= minRecords || store.hasCheckpoint();
         boolean due = store.isCheckpointWasteful()
-                || newRecords >= Math.max(minRecords, NEW_RECORDS_PER_ENTRY * (heapRecords + store.pageCount()));
-        if (!worthwhile || !due || store.isFlushing() || heapRecords > MAX_HEAP_RECORDS) {
+                || newRecords >= interval();
+        if (!worthwhile || !due || store.isFlushing() || heapRecords() > MAX_HEAP_RECORDS) {
             return Optional.empty();
         }
 

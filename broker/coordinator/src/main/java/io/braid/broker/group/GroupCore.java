@@ -90,7 +90,9 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return possible ? checkpoints.capture(newRecords) : Optional.empty();
     }
 
-    @Override
+    @Override public long checkpointInterval() { return checkpoints.interval(); }
+
+@Override
     public boolean isFlushBehind() {
         return state.store().isBehind();
     }

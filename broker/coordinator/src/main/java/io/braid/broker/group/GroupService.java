@@ -8,6 +8,7 @@ import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.coordinator.CoordinatorTopic;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.MetadataSource;
@@ -22,12 +23,15 @@ import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.internals.Topic;
@@ -64,7 +68,9 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
 
     private final NodeRuntime runtime;
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
-    private final GroupCoordinator coordinator;
+    private final FollowerCheckpoints followers;
+private final Map<Integer, OffsetFileLease.Slot> leases = new ConcurrentHashMap<>();
+private final GroupCoordinator coordinator;
     private final GroupStatsCollector stats;
     private final LagSweeper sweeper;
     private final LagHistory lags = new LagHistory();
@@ -80,7 +86,9 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         GroupConfig config = config(node.values());
         RecordCodec codec = new RecordCodec(consumerProtocol, node.metadata()::image);
         MetadataSource metadata = node.metadata();
-        partitions = new CoordinatorPartitions<>(
+        BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) -> new GroupCore(consumerProtocol, config, runtime::randomUuid, account, store, node.events()::rebalanced);
+followers = new FollowerCheckpoints(node, codec, cores, this::leaseFiles);
+partitions = new CoordinatorPartitions<>(
                 TOPIC,
                 node.timer(),
                 node.nodeId(),
@@ -90,14 +98,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                         partition,
                         node.logs().apply(topic),
                         node.memory(),
-                        account -> new GroupCore(
-                                consumerProtocol,
-                                config,
-                                runtime::randomUuid,
-                                account,
-                                new OffsetStore(
-                                        node.storage(), node.storage().files().of(topic, partition)),
-                                node.events()::rebalanced),
+                        account -> cores.apply(account, new OffsetStore(node.storage(), leaseFiles(topic, partition))),
                         codec,
                         metadata::image,
                         node.workers(),
@@ -119,7 +120,11 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         stats = new GroupStatsCollector(partitions, sweeper, readers);
     }
 
-    public GroupCoordinator coordinator() {
+    private OffsetFileLease leaseFiles(TopicImage topic, int partition) {
+return leases.computeIfAbsent(partition, any -> new OffsetFileLease.Slot()).acquire(node.storage().files().of(topic, partition));
+}
+
+public GroupCoordinator coordinator() {
         return coordinator;
     }
 
@@ -156,7 +161,8 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
 
     /** Applies a metadata image that the shards have already applied, with its changes. */
     public void apply(ClusterImage image, Optional<ImageChanges> changes) {
-        partitions.apply(image);
+        followers.apply(image, image.topic(TOPIC));
+partitions.apply(image);
         image.topic(TOPIC).ifPresent(topic -> deleteUnhostedFiles(image, topic));
         if (!layoutUpgraded && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
             layoutUpgraded = true;
@@ -197,6 +203,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     @Override
     public void close() {
         partitions.close();
+followers.close();
     }
 
     private static GroupConfig config(ConfigValues values) {

@@ -35,17 +35,26 @@ public final class OffsetStorage {
     private final OffsetFiles.OfNode files;
     private final StateBudget budget;
     private final Limits limits;
+private final boolean servesRequests;
     private final AtomicLong diskBytes = new AtomicLong();
     private final AtomicLong rejections = new AtomicLong();
     private final AtomicLong nextLogMs = new AtomicLong(Long.MIN_VALUE);
 
-    public OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits) {
-        this.files = files;
+    public OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits) { this(files, budget, limits, true); }
+
+private OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits, boolean servesRequests) {
+this.servesRequests = servesRequests;
+this.files = files;
         this.budget = budget;
         this.limits = limits;
     }
 
-    OffsetFiles.OfNode files() {
+    /** Returns the storage for followers. It shares the memory budget, but its runs never cause a commit to be rejected. */
+OffsetStorage forFollowers() { return new OffsetStorage(files, budget, limits, false); }
+
+boolean servesRequests() { return servesRequests; }
+
+OffsetFiles.OfNode files() {
         return files;
     }
 

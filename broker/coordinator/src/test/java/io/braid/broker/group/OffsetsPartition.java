@@ -2,14 +2,20 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CheckpointPass;
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.group.CoreDriver.Sent;
 import io.braid.log.state.StateBudget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
@@ -18,7 +24,9 @@ final class OffsetsPartition implements CoordinatorEvents {
     private static final int STALL_MS = 1000;
 
     final MemoryLog log = new MemoryLog();
-    final MemoryOffsetFiles files = new MemoryOffsetFiles();
+    MemoryOffsetFiles files = new MemoryOffsetFiles();
+MemoryOffsetFiles followerFiles = new MemoryOffsetFiles();
+private final Map<OffsetFiles, OffsetFileLease.Slot> leases = new HashMap<>();
     final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     final ArrayDeque<Runnable> writes = new ArrayDeque<>();
     final CoordinatorMemory memory = new CoordinatorMemory(32 << 20, 64 << 20, false);
@@ -44,13 +52,7 @@ final class OffsetsPartition implements CoordinatorEvents {
                 log,
                 memory,
                 account -> {
-                    core = new GroupCore(
-                            world.consumerProtocol,
-                            world.config,
-                            () -> new Uuid(1, 1),
-                            account,
-                            new OffsetStore(storage, files),
-                            count -> {});
+                    core = newCore(account, storage, files);
                     return core;
                 },
                 world.codec,
@@ -61,7 +63,29 @@ final class OffsetsPartition implements CoordinatorEvents {
         awaitLoad();
     }
 
-    /** Loads the core, also if the first attempt finds that the checkpoint does not match the log. */
+    private GroupCore newCore(MemoryAccount account, OffsetStorage shared, OffsetFiles own) {
+OffsetFiles lease = leases.computeIfAbsent(own, any -> new OffsetFileLease.Slot()).acquire(own);
+return new GroupCore(world.consumerProtocol, world.config, () -> new Uuid(1, 1), account, new OffsetStore(shared, lease), count -> {});
+}
+
+/** Advances the checkpoint of a follower that has the same log. */
+CheckpointPass.Result follow() { return follow(memory, () -> log.replica(0)); }
+
+CheckpointPass.Result follow(CoordinatorMemory budget, CheckpointPass.Source source) {
+try {
+return new CheckpointPass<GroupRecord, GroupRequest>(source, world.codec, budget, account -> newCore(account, storage.forFollowers(), followerFiles), world.image()).run(log.replica(0).highWatermark());
+} catch (IOException e) { throw new UncheckedIOException(e); }
+}
+
+/** Swaps the roles of the leader and the follower. */
+void failOver() {
+MemoryOffsetFiles previous = files;
+files = followerFiles;
+followerFiles = previous;
+restart();
+}
+
+/** Loads the core, also if the first attempt finds that the checkpoint does not match the log. */
     void awaitLoad() {
         replayed = -1;
         for (int attempt = 0; replayed < 0; attempt++) {
