@@ -114,6 +114,7 @@ check "partitions" '"stopped" not in x and x["partitionsDescribed"] >= x["partit
 check "fill" 'x.get("good") == x.get("wanted")' fill --partitions 2000 --no-restarts --data "$work/fill"
 check "fleet" 'x["heapAfterGcBytes"] > 0 and x["diskBytes"] > 0 and x["liveBytes"] > 0 and all(x[field] > 0 for field in {"topics": ["viewRecordsPerS"], "append": ["cpuMicrosPerRecord", "worstP99Ms"], "groups": ["offsetsPerS"], "restart": ["killedReadyMs"], "verify": ["good"]}[x["scenario"]])' \
   fleet topics append groups restart verify --sizes 1000 --producers 2 --groups 2 --rate 1000 --warm-up 0 --seconds 1 --heap 256m --out "$work/fleet"
+check "coordinator-failover" 'x["offsets"] == 1000 and x["failoverMs"] > 0' fleet failover --sizes 1000 --heap 256m
 case $only in "  " | *" fleet "*) [[ -s $work/fleet/raw.jsonl && -s $work/fleet/cpu.png ]] || { echo "FAIL perf fleet: no plots" >&2; exit 1; } ;; esac
 
 pipeline=(--rate 500 --warm-up 0 --seconds 1 --records 20000 --heap 256m --set group.consumer.heartbeat.interval.ms=200)

@@ -88,9 +88,9 @@ class ArchitectureTest {
             "Workers",
             "GroupCoordinator",
             "FollowerCheckpoints",
-"OffsetFileLease",
-"GroupService",
-"GroupStatsCollector",
+            "OffsetFileLease",
+            "GroupService",
+            "GroupStatsCollector",
             "LagSweep",
             "LagSweeper");
 

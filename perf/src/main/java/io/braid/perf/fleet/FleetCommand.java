@@ -48,6 +48,9 @@ import picocli.CommandLine.Parameters;
             "  retention   then like append, with retention.ms=60000, segment.ms=1000",
             "  compaction  then like append, with cleanup.policy=compact",
             "  soak        like retention, while one node is killed and one is replaced",
+            "This one starts new nodes and writes no records:",
+            "  failover    one group commits an offset for every partition; then times its",
+            "              recovery from a kill -9 of its coordinator",
             "These use the nodes of the previous scenario, or else run partitions first:",
             "  append      writes to random partitions; follows partitions or topics only",
             "  idle        measures CPU without clients",
@@ -149,6 +152,10 @@ public final class FleetCommand extends PerfCommand {
             int replicas = options.replicas(cluster.get(0));
             require(nodes.orElse(replicas) >= replicas, "--nodes must be at least " + replicas + ", the replica count");
             require(cluster.get(0) != Scenario.SOAK || replicas >= 3, "soak requires at least three replicas");
+            require(
+                    cluster.get(0) != Scenario.FAILOVER
+                            || (replicas >= 3 && bootstrap.isEmpty() && options.readGroup.isEmpty()),
+                    "failover requires at least three replicas, without --bootstrap and --read-group");
         }
         if (bootstrap.isPresent()) {
             require(bootstrap.get().matches("[^,]+:\\d{1,5}(,[^,]+:\\d{1,5})*"), "--bootstrap must be HOST:PORT,...");

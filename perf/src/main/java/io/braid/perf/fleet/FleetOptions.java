@@ -35,7 +35,10 @@ final class FleetOptions {
             description = "In the topics scenario, first create each topic together with N topics that stay empty.")
     Optional<Integer> idleTopics = Optional.empty();
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Replication factor (default: 1; soak: 3).")
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "Replication factor (default: 1; soak and failover: 3).")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
@@ -139,7 +142,7 @@ final class FleetOptions {
     }
 
     int replicas(Scenario first) {
-        return replicas.orElse(first == Scenario.SOAK ? 3 : 1);
+        return replicas.orElse(first == Scenario.SOAK || first == Scenario.FAILOVER ? 3 : 1);
     }
 
     int producers(Scenario first) {

@@ -83,6 +83,9 @@ final class FleetRun implements AutoCloseable {
         if (first != Scenario.TOPICS) {
             group = options.readGroup.map(name -> new FleetGroup(target.brokers(), name, topics, topics.names()));
         }
+        if (first == Scenario.FAILOVER) {
+            return;
+        }
         steps.run("obtaining producer ids", 0, () -> writer.initProducers(options.producers(first), retries));
         int rounds = first == Scenario.PRODUCERS ? options.producers(first) : 1;
         long records = (long) rounds * topics.partitions();
@@ -106,6 +109,9 @@ final class FleetRun implements AutoCloseable {
             case TOPICS -> readTopics(line);
             case APPEND, RETENTION, COMPACTION -> steadyLoad(line);
             case SOAK -> soak(line);
+            case FAILOVER ->
+                new CoordinatorFailover(target.nodes().orElseThrow().cluster(), router, options.limit(), steps)
+                        .run(line);
             case IDLE -> idle(line);
             case RESTART -> restart(line);
             case VERIFY -> verify(line, suspendRetention());

@@ -139,6 +139,16 @@ final class GroupOffsets {
         }
     }
 
+    /** Waits until the group has a coordinator, and returns its port. */
+    int coordinatorPort() throws InterruptedException {
+        retries.start();
+        while (coordinator == null) {
+            retries.backOff();
+            coordinator = findCoordinator();
+        }
+        return Utils.getPort(coordinator);
+    }
+
     /** Returns the coordinator's address, or null if there is none yet. */
     private String findCoordinator() {
         var request = new FindCoordinatorRequestData().setKey(groupId);

@@ -13,12 +13,18 @@ final class Retries {
     private static final long MAX_BACKOFF_MS = 200;
 
     private final Duration timeout;
+    private final long maxBackoffMs;
     private final Map<Errors, Long> counts = new TreeMap<>();
     private String lastError = "";
     private long startedNs;
     private long backoffMs;
 
     Retries(Duration timeout) {
+        this(timeout, MAX_BACKOFF_MS);
+    }
+
+    Retries(Duration timeout, long maxBackoffMs) {
+        this.maxBackoffMs = maxBackoffMs;
         this.timeout = timeout;
     }
 
@@ -59,7 +65,7 @@ final class Retries {
                     "a request still failed after " + timeout.toSeconds() + " s (--limit) with " + lastError);
         }
         Thread.sleep(backoffMs);
-        backoffMs = Math.min(MAX_BACKOFF_MS, backoffMs + 10);
+        backoffMs = Math.min(maxBackoffMs, backoffMs + 10);
     }
 
     /** Adds {@code retries} and {@code retryErrors}, and resets them. */

@@ -14,6 +14,7 @@ enum Scenario {
     RETENTION,
     COMPACTION,
     SOAK,
+    FAILOVER,
     IDLE,
     RESTART,
     VERIFY;
@@ -48,7 +49,7 @@ enum Scenario {
 
     private boolean canFollow(Scenario first) {
         return switch (this) {
-            case IDLE, RESTART, VERIFY -> true;
+            case IDLE, RESTART, VERIFY -> first != FAILOVER;
             case APPEND -> first == PARTITIONS || first == TOPICS;
             default -> false;
         };

@@ -52,13 +52,20 @@ public final class OffsetWorkload implements Workload {
             minRecords.setLong(call.self(), 50);
             return call.proceed();
         });
-Probes.after("io.braid.broker.group.CheckpointSchedule.onPassed", call -> {
-if (call.argument(CheckpointPass.Result.class).checkpoint().isPresent()) { world.tally.count("offset checkpoints on followers"); }
-});
-Probes.after("io.braid.broker.group.FollowerCheckpoints$Follower.onFailed", call -> {
-Exception reason = call.argument(Exception.class);
-world.check(reason instanceof IOException || reason instanceof UncheckedIOException || reason instanceof CorruptRecordException, "only I/O fails a follower's checkpoint", reason::toString);
-});
+        Probes.after("io.braid.broker.group.CheckpointSchedule.onPassed", call -> {
+            if (call.argument(CheckpointPass.Result.class).checkpoint().isPresent()) {
+                world.tally.count("offset checkpoints on followers");
+            }
+        });
+        Probes.after("io.braid.broker.group.FollowerCheckpoints$Follower.onFailed", call -> {
+            Exception reason = call.argument(Exception.class);
+            world.check(
+                    reason instanceof IOException
+                            || reason instanceof UncheckedIOException
+                            || reason instanceof CorruptRecordException,
+                    "only I/O fails a follower's checkpoint",
+                    reason::toString);
+        });
     }
 
     @Override

@@ -51,8 +51,12 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
     private LogPosition replayed;
     private long unsavedRecords;
 
-    public CheckpointPass(Source source, RecordFormat<R> format, CoordinatorMemory memory,
-            Function<MemoryAccount, CoordinatorCore<R, Q>> cores, ClusterImage image) {
+    public CheckpointPass(
+            Source source,
+            RecordFormat<R> format,
+            CoordinatorMemory memory,
+            Function<MemoryAccount, CoordinatorCore<R, Q>> cores,
+            ClusterImage image) {
         this.source = source;
         this.format = format;
         this.memory = memory;
@@ -144,7 +148,8 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
             return false;
         }
         ByteBuffer batch = log.read(position.baseOffset(), 1, log.logEndOffset());
-        return position.equals(LogPosition.of(MemoryRecords.readableRecords(batch).firstBatch()));
+        return position.equals(
+                LogPosition.of(MemoryRecords.readableRecords(batch).firstBatch()));
     }
 
     private void compute(Computation<Q> computation) {

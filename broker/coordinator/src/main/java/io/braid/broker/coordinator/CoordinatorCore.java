@@ -43,9 +43,11 @@ public interface CoordinatorCore<R, Q extends CoordinatorRequest> {
     }
 
     /** Returns the number of new records that justify the cost of a checkpoint of the current state. */
-default long checkpointInterval() { return Long.MAX_VALUE; }
+    default long checkpointInterval() {
+        return Long.MAX_VALUE;
+    }
 
-/** Replays a record from the log. */
+    /** Replays a record from the log. */
     void apply(R record);
 
     /**

@@ -51,9 +51,9 @@ public interface CoordinatorLog {
      *
      * @throws IOException if the replica is unavailable
      */
-ReplicaRecords replica(int partition) throws IOException;
+    ReplicaRecords replica(int partition) throws IOException;
 
-/** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
+    /** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
     void deleteBefore(int partition, long offset);
 
     /** Receives the result of an append: the batch's base offset and the next offset, both -1 after an error. */

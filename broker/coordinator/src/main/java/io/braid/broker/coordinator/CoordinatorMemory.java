@@ -111,9 +111,11 @@ public final class CoordinatorMemory {
         available = bytes;
     }
 
-    long availableBytes() { return available.getAsLong(); }
+    long availableBytes() {
+        return available.getAsLong();
+    }
 
-public long ceilingBytes() {
+    public long ceilingBytes() {
         return ceiling;
     }
 

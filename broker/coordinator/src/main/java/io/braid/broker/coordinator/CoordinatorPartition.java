@@ -366,7 +366,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             computation.fail(Errors.COORDINATOR_NOT_AVAILABLE);
             log.runUnconditionally(partition, nowMs -> {
                 if (startedIn == incarnation) { // A discarded core's writes fail once another core has its files.
-LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
+                    LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
                     discardsCheckpoint = computation.kind() == Computation.Kind.READING;
                     restart(Errors.COORDINATOR_NOT_AVAILABLE, nowMs);
                 }

@@ -7,8 +7,12 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * unclean election or a power failure may put at the same offset.
  */
 public record LogPosition(long baseOffset, long nextOffset, int checksum) {
-static LogPosition of(RecordBatch batch) { return new LogPosition(batch.baseOffset(), batch.nextOffset(), (int) batch.checksum()); }
+    static LogPosition of(RecordBatch batch) {
+        return new LogPosition(batch.baseOffset(), batch.nextOffset(), (int) batch.checksum());
+    }
 
-/** Returns whether the log's bounds include the offsets of the batch. */
-public boolean isWithin(ReplicaRecords log) { return baseOffset >= log.logStartOffset() && nextOffset <= log.logEndOffset(); }
+    /** Returns whether the log's bounds include the offsets of the batch. */
+    public boolean isWithin(ReplicaRecords log) {
+        return baseOffset >= log.logStartOffset() && nextOffset <= log.logEndOffset();
+    }
 }

@@ -171,11 +171,11 @@ public final class MemoryAccount {
     }
 
     /** Returns whether a follower must stop replaying, so that the leaders on this node keep their memory. */
-boolean exceedsBudget() {
-return memory.usedBytes() > memory.availableBytes() && bytes > memory.ceilingBytes() / ALWAYS_LOADS;
-}
+    boolean exceedsBudget() {
+        return memory.usedBytes() > memory.availableBytes() && bytes > memory.ceilingBytes() / ALWAYS_LOADS;
+    }
 
-void endLoad() {
+    void endLoad() {
         loading = false;
         memory.loading.addAndGet(-bytes);
         memory.active.addAndGet(bytes);

@@ -83,7 +83,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
                     continue;
                 }
                 outdated |= decode(format, batch, records::add);
-count += batch.countOrNull();
+                count += batch.countOrNull();
             }
             if (!chunkPermits.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, chunkPermits::release)) {
                 fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread cannot keep up with the replay");
@@ -98,18 +98,20 @@ count += batch.countOrNull();
     }
 
     /** Passes on the records of a batch, except obsolete ones, and returns whether any uses an older layout. */
-static <R> boolean decode(RecordFormat<R> format, RecordBatch batch, Consumer<R> records) {
-boolean outdated = false;
-for (Record record : batch) {
-byte[] key = Utils.toArray(record.key());
-R read = format.read(key, record.hasValue() ? Utils.toArray(record.value()) : null);
-if (read != null) { records.accept(read); }
-outdated |= format.wasOutdated(key);
-}
-return outdated;
-}
+    static <R> boolean decode(RecordFormat<R> format, RecordBatch batch, Consumer<R> records) {
+        boolean outdated = false;
+        for (Record record : batch) {
+            byte[] key = Utils.toArray(record.key());
+            R read = format.read(key, record.hasValue() ? Utils.toArray(record.value()) : null);
+            if (read != null) {
+                records.accept(read);
+            }
+            outdated |= format.wasOutdated(key);
+        }
+        return outdated;
+    }
 
-@Override
+    @Override
     public void end(long logStartOffset, long nextOffset) {
         if (checkpoint != null) {
             mismatch();

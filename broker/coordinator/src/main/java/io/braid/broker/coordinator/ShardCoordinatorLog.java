@@ -38,7 +38,7 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
 
     private static final long REPLICA_TIMEOUT_MS = 10_000;
 
-private final Shards shards;
+    private final Shards shards;
     private final TopicImage topic;
     private final Supplier<TopicImage> current;
     private final ToIntFunction<TopicImage> minInSyncReplicas;
@@ -186,9 +186,9 @@ private final Shards shards;
         }
     }
 
-    private static ByteBuffer readSome(ReadableRecords view, long offset, int maxBytes, long endOffset) throws IOException {
-        return EntryRun.takeBytes(
-                view.read(offset, maxBytes, true, endOffset, PooledByteBufAllocator.DEFAULT));
+    private static ByteBuffer readSome(ReadableRecords view, long offset, int maxBytes, long endOffset)
+            throws IOException {
+        return EntryRun.takeBytes(view.read(offset, maxBytes, true, endOffset, PooledByteBufAllocator.DEFAULT));
     }
 
     private static long endOf(ByteBuffer batches) {
@@ -201,56 +201,70 @@ private final Shards shards;
         return BatchHeader.lastOffset(batches, last) + 1;
     }
 
-@Override
-public ReplicaRecords replica(int partition) throws IOException {
-PartitionSnapshot[] found = new PartitionSnapshot[1];
-ColdPartitions cold = new ColdPartitions();
-CompletableFuture<Void> taken = new CompletableFuture<>();
-shards.readInline(topic.shardOf(partition),
- (snapshots, removal) -> snapshots.take(topic.id(), partition, -1, true, null, cold, now -> found[0] = now),
- () -> taken.complete(null));
-try {
-await(taken);
-} catch (IOException e) {
-var unused = taken.thenRun(cold::discard);
-throw e;
-}
-cold.load();
-if (found[0] == null || found[0].error() != Errors.NONE) {
-throw new IOException("the replica is offline or has left this broker");
-}
-return new Replica(found[0]);
-}
+    @Override
+    public ReplicaRecords replica(int partition) throws IOException {
+        PartitionSnapshot[] found = new PartitionSnapshot[1];
+        ColdPartitions cold = new ColdPartitions();
+        CompletableFuture<Void> taken = new CompletableFuture<>();
+        shards.readInline(
+                topic.shardOf(partition),
+                (snapshots, removal) ->
+                        snapshots.take(topic.id(), partition, -1, true, null, cold, now -> found[0] = now),
+                () -> taken.complete(null));
+        try {
+            await(taken);
+        } catch (IOException e) {
+            var unused = taken.thenRun(cold::discard);
+            throw e;
+        }
+        cold.load();
+        if (found[0] == null || found[0].error() != Errors.NONE) {
+            throw new IOException("the replica is offline or has left this broker");
+        }
+        return new Replica(found[0]);
+    }
 
-private static void await(CompletableFuture<Void> step) throws IOException {
-try {
-step.get(REPLICA_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException("the read of the replica was interrupted", e);
-} catch (ExecutionException | TimeoutException e) {
-throw new IOException("the read of the replica did not complete", e);
-}
-}
+    private static void await(CompletableFuture<Void> step) throws IOException {
+        try {
+            step.get(REPLICA_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the read of the replica was interrupted", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the read of the replica did not complete", e);
+        }
+    }
 
-private record Replica(PartitionSnapshot snapshot) implements ReplicaRecords {
-@Override public long logStartOffset() { return snapshot.logStartOffset(); }
+    private record Replica(PartitionSnapshot snapshot) implements ReplicaRecords {
+        @Override
+        public long logStartOffset() {
+            return snapshot.logStartOffset();
+        }
 
-@Override public long highWatermark() { return snapshot.highWatermark(); }
+        @Override
+        public long highWatermark() {
+            return snapshot.highWatermark();
+        }
 
-@Override public long logEndOffset() { return snapshot.logEndOffset(); }
+        @Override
+        public long logEndOffset() {
+            return snapshot.logEndOffset();
+        }
 
-@Override public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
-while (offset >= logStartOffset() && offset < endOffset) {
-try {
-ByteBuffer batches = readSome(snapshot.view().orElseThrow(), offset, maxBytes, endOffset);
-if (batches.hasRemaining()) { return batches; }
-break;
-} catch (NotCachedException e) {
-await(e.loaded());
-}
-}
-throw new IOException("the replica has no readable batch at offset " + offset);
-}
-}
+        @Override
+        public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
+            while (offset >= logStartOffset() && offset < endOffset) {
+                try {
+                    ByteBuffer batches = readSome(snapshot.view().orElseThrow(), offset, maxBytes, endOffset);
+                    if (batches.hasRemaining()) {
+                        return batches;
+                    }
+                    break;
+                } catch (NotCachedException e) {
+                    await(e.loaded());
+                }
+            }
+            throw new IOException("the replica has no readable batch at offset " + offset);
+        }
+    }
 }

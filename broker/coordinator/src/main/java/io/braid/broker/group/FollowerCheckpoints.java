@@ -46,7 +46,10 @@ final class FollowerCheckpoints implements AutoCloseable {
     private final ScheduledThreadPoolExecutor thread;
     private final Map<Integer, Follower> followers = new ConcurrentHashMap<>();
 
-    FollowerCheckpoints(GroupService.Node node, RecordCodec codec, BiFunction<MemoryAccount, OffsetStore, GroupCore> cores,
+    FollowerCheckpoints(
+            GroupService.Node node,
+            RecordCodec codec,
+            BiFunction<MemoryAccount, OffsetStore, GroupCore> cores,
             BiFunction<TopicImage, Integer, OffsetFileLease> leases) {
         this.node = node;
         this.storage = node.storage().forFollowers();
@@ -79,7 +82,9 @@ final class FollowerCheckpoints implements AutoCloseable {
         Map<Integer, Key> keys = new HashMap<>();
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
             ShardImage shard = image.shardOf(topic, partition);
-            if (shard.leader() != node.nodeId() && shard.leader() != ShardImage.NO_LEADER && shard.isr().contains(node.nodeId())) {
+            if (shard.leader() != node.nodeId()
+                    && shard.leader() != ShardImage.NO_LEADER
+                    && shard.isr().contains(node.nodeId())) {
                 keys.put(partition, new Key(topic.id(), shard.id(), image.metadataVersion()));
             }
         }
@@ -142,7 +147,9 @@ final class FollowerCheckpoints implements AutoCloseable {
             try {
                 ReplicaRecords records = records();
                 if (schedule == null) {
-                    schedule = new CheckpointSchedule(storage.limits().checkpointRecords(), acquire().readCheckpoint().isPresent());
+                    schedule = new CheckpointSchedule(
+                            storage.limits().checkpointRecords(),
+                            acquire().readCheckpoint().isPresent());
                 }
                 if (schedule.isDue(records)) {
                     schedule.onPassed(pass(records.highWatermark()), records);
@@ -161,8 +168,11 @@ final class FollowerCheckpoints implements AutoCloseable {
             boolean expected = reason instanceof IOException && retryMs < MAX_RETRY_MS;
             LOG.atLevel(expected ? Level.DEBUG : Level.WARN)
                     .setCause(reason)
-                    .log("event=follower_checkpoint_failed partition={} retry_ms={}"
-                            + " action=\"check the disk; meanwhile, a failover to this broker replays more records\"", partition, retryMs);
+                    .log(
+                            "event=follower_checkpoint_failed partition={} retry_ms={}"
+                                    + " action=\"check the disk; meanwhile, a failover to this broker replays more records\"",
+                            partition,
+                            retryMs);
             schedule = null;
             checkAfter(retryMs);
             retryMs = Math.min(MAX_RETRY_MS, 2 * retryMs);
@@ -170,12 +180,21 @@ final class FollowerCheckpoints implements AutoCloseable {
 
         private CheckpointPass.Result pass(long endOffset) throws IOException {
             OffsetFiles files = acquire();
-            CheckpointPass.Result result = new CheckpointPass<GroupRecord, GroupRequest>(this::records, codec, node.memory(),
-                    account -> cores.apply(account, new OffsetStore(storage, files)), node.metadata().image()).run(endOffset);
+            CheckpointPass.Result result = new CheckpointPass<GroupRecord, GroupRequest>(
+                            this::records,
+                            codec,
+                            node.memory(),
+                            account -> cores.apply(account, new OffsetStore(storage, files)),
+                            node.metadata().image())
+                    .run(endOffset);
             if (result.checkpoint().isEmpty()) {
                 files.deleteRunsExcept(Set.of());
             }
-            LOG.debug("event=follower_checkpoint partition={} offset={} declined={}", partition, endOffset, result.declined());
+            LOG.debug(
+                    "event=follower_checkpoint partition={} offset={} declined={}",
+                    partition,
+                    endOffset,
+                    result.declined());
             return result;
         }
 

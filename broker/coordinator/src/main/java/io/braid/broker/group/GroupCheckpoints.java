@@ -35,16 +35,21 @@ final class GroupCheckpoints {
     }
 
     /** Returns the number of new records after which a checkpoint is due. */
-long interval() { return Math.max(store.storage().limits().checkpointRecords(), NEW_RECORDS_PER_ENTRY * (heapRecords() + store.pageCount())); }
+    long interval() {
+        return Math.max(
+                store.storage().limits().checkpointRecords(),
+                NEW_RECORDS_PER_ENTRY * (heapRecords() + store.pageCount()));
+    }
 
-private long heapRecords() { return state.size() - store.offsets(); }
+    private long heapRecords() {
+        return state.size() - store.offsets();
+    }
 
-/** Captures the state if a checkpoint is due. The result creates the computation that writes it. */
+    /** Captures the state if a checkpoint is due. The result creates the computation that writes it. */
     Optional<Function<LogPosition, Computation<GroupRequest>>> capture(long newRecords) {
         long minRecords = store.storage().limits().checkpointRecords();
         boolean worthwhile = store.offsets() >= minRecords || store.hasCheckpoint();
-        boolean due = store.isCheckpointWasteful()
-                || newRecords >= interval();
+        boolean due = store.isCheckpointWasteful() || newRecords >= interval();
         if (!worthwhile || !due || store.isFlushing() || heapRecords() > MAX_HEAP_RECORDS) {
             return Optional.empty();
         }

@@ -90,9 +90,12 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return possible ? checkpoints.capture(newRecords) : Optional.empty();
     }
 
-    @Override public long checkpointInterval() { return checkpoints.interval(); }
+    @Override
+    public long checkpointInterval() {
+        return checkpoints.interval();
+    }
 
-@Override
+    @Override
     public boolean isFlushBehind() {
         return state.store().isBehind();
     }

@@ -69,8 +69,8 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     private final NodeRuntime runtime;
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final FollowerCheckpoints followers;
-private final Map<Integer, OffsetFileLease.Slot> leases = new ConcurrentHashMap<>();
-private final GroupCoordinator coordinator;
+    private final Map<Integer, OffsetFileLease.Slot> leases = new ConcurrentHashMap<>();
+    private final GroupCoordinator coordinator;
     private final GroupStatsCollector stats;
     private final LagSweeper sweeper;
     private final LagHistory lags = new LagHistory();
@@ -86,9 +86,10 @@ private final GroupCoordinator coordinator;
         GroupConfig config = config(node.values());
         RecordCodec codec = new RecordCodec(consumerProtocol, node.metadata()::image);
         MetadataSource metadata = node.metadata();
-        BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) -> new GroupCore(consumerProtocol, config, runtime::randomUuid, account, store, node.events()::rebalanced);
-followers = new FollowerCheckpoints(node, codec, cores, this::leaseFiles);
-partitions = new CoordinatorPartitions<>(
+        BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) ->
+                new GroupCore(consumerProtocol, config, runtime::randomUuid, account, store, node.events()::rebalanced);
+        followers = new FollowerCheckpoints(node, codec, cores, this::leaseFiles);
+        partitions = new CoordinatorPartitions<>(
                 TOPIC,
                 node.timer(),
                 node.nodeId(),
@@ -121,10 +122,11 @@ partitions = new CoordinatorPartitions<>(
     }
 
     private OffsetFileLease leaseFiles(TopicImage topic, int partition) {
-return leases.computeIfAbsent(partition, any -> new OffsetFileLease.Slot()).acquire(node.storage().files().of(topic, partition));
-}
+        return leases.computeIfAbsent(partition, any -> new OffsetFileLease.Slot())
+                .acquire(node.storage().files().of(topic, partition));
+    }
 
-public GroupCoordinator coordinator() {
+    public GroupCoordinator coordinator() {
         return coordinator;
     }
 
@@ -162,7 +164,7 @@ public GroupCoordinator coordinator() {
     /** Applies a metadata image that the shards have already applied, with its changes. */
     public void apply(ClusterImage image, Optional<ImageChanges> changes) {
         followers.apply(image, image.topic(TOPIC));
-partitions.apply(image);
+        partitions.apply(image);
         image.topic(TOPIC).ifPresent(topic -> deleteUnhostedFiles(image, topic));
         if (!layoutUpgraded && image.metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS) {
             layoutUpgraded = true;
@@ -203,7 +205,7 @@ partitions.apply(image);
     @Override
     public void close() {
         partitions.close();
-followers.close();
+        followers.close();
     }
 
     private static GroupConfig config(ConfigValues values) {

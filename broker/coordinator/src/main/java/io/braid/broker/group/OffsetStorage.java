@@ -35,26 +35,32 @@ public final class OffsetStorage {
     private final OffsetFiles.OfNode files;
     private final StateBudget budget;
     private final Limits limits;
-private final boolean servesRequests;
+    private final boolean servesRequests;
     private final AtomicLong diskBytes = new AtomicLong();
     private final AtomicLong rejections = new AtomicLong();
     private final AtomicLong nextLogMs = new AtomicLong(Long.MIN_VALUE);
 
-    public OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits) { this(files, budget, limits, true); }
+    public OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits) {
+        this(files, budget, limits, true);
+    }
 
-private OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits, boolean servesRequests) {
-this.servesRequests = servesRequests;
-this.files = files;
+    private OffsetStorage(OffsetFiles.OfNode files, StateBudget budget, Limits limits, boolean servesRequests) {
+        this.servesRequests = servesRequests;
+        this.files = files;
         this.budget = budget;
         this.limits = limits;
     }
 
     /** Returns the storage for followers. It shares the memory budget, but its runs never cause a commit to be rejected. */
-OffsetStorage forFollowers() { return new OffsetStorage(files, budget, limits, false); }
+    OffsetStorage forFollowers() {
+        return new OffsetStorage(files, budget, limits, false);
+    }
 
-boolean servesRequests() { return servesRequests; }
+    boolean servesRequests() {
+        return servesRequests;
+    }
 
-OffsetFiles.OfNode files() {
+    OffsetFiles.OfNode files() {
         return files;
     }
 

@@ -264,7 +264,8 @@ final class OffsetStore {
 
         boolean merges = 2 * removedSinceMerge > offsets();
         boolean due = hasManyChanges() && (account.shouldFlush() || isNodeBehind() || nowMs - changedMs >= IDLE_MS);
-        boolean overflowDue = overflowMayBeEmpty || (storage.servesRequests() && changes.overflowSize() >= MAX_OVERFLOW_CHANGES);
+        boolean overflowDue =
+                overflowMayBeEmpty || (storage.servesRequests() && changes.overflowSize() >= MAX_OVERFLOW_CHANGES);
         if (due || overflowDue || (merges && runs.size() > 0)) {
             freeze();
             background.accept(flush(merges, null));

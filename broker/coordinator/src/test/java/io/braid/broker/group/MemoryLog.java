@@ -112,18 +112,28 @@ final class MemoryLog implements CoordinatorLog {
         startOffset = offset;
     }
 
-@Override
-public ReplicaRecords replica(int partition) {
-long committed = held.isEmpty() ? nextOffset : batches.get(batches.size() - held.size()).baseOffset();
-return new Replica(startOffset, committed, nextOffset, List.copyOf(batches));
-}
+    @Override
+    public ReplicaRecords replica(int partition) {
+        long committed = held.isEmpty()
+                ? nextOffset
+                : batches.get(batches.size() - held.size()).baseOffset();
+        return new Replica(startOffset, committed, nextOffset, List.copyOf(batches));
+    }
 
-/** Returns one batch per read. */
-record Replica(long logStartOffset, long highWatermark, long logEndOffset, List<Stored> batches) implements ReplicaRecords {
-@Override
-public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
-if (offset < logStartOffset || offset >= endOffset) { throw new IOException("no batch at offset " + offset); }
-return batches.stream().filter(stored -> stored.baseOffset() <= offset).reduce((earlier, later) -> later).orElseThrow().batch().duplicate();
-}
-}
+    /** Returns one batch per read. */
+    record Replica(long logStartOffset, long highWatermark, long logEndOffset, List<Stored> batches)
+            implements ReplicaRecords {
+        @Override
+        public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
+            if (offset < logStartOffset || offset >= endOffset) {
+                throw new IOException("no batch at offset " + offset);
+            }
+            return batches.stream()
+                    .filter(stored -> stored.baseOffset() <= offset)
+                    .reduce((earlier, later) -> later)
+                    .orElseThrow()
+                    .batch()
+                    .duplicate();
+        }
+    }
 }

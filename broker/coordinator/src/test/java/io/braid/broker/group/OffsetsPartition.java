@@ -25,8 +25,8 @@ final class OffsetsPartition implements CoordinatorEvents {
 
     final MemoryLog log = new MemoryLog();
     MemoryOffsetFiles files = new MemoryOffsetFiles();
-MemoryOffsetFiles followerFiles = new MemoryOffsetFiles();
-private final Map<OffsetFiles, OffsetFileLease.Slot> leases = new HashMap<>();
+    MemoryOffsetFiles followerFiles = new MemoryOffsetFiles();
+    private final Map<OffsetFiles, OffsetFileLease.Slot> leases = new HashMap<>();
     final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     final ArrayDeque<Runnable> writes = new ArrayDeque<>();
     final CoordinatorMemory memory = new CoordinatorMemory(32 << 20, 64 << 20, false);
@@ -64,28 +64,45 @@ private final Map<OffsetFiles, OffsetFileLease.Slot> leases = new HashMap<>();
     }
 
     private GroupCore newCore(MemoryAccount account, OffsetStorage shared, OffsetFiles own) {
-OffsetFiles lease = leases.computeIfAbsent(own, any -> new OffsetFileLease.Slot()).acquire(own);
-return new GroupCore(world.consumerProtocol, world.config, () -> new Uuid(1, 1), account, new OffsetStore(shared, lease), count -> {});
-}
+        OffsetFiles lease =
+                leases.computeIfAbsent(own, any -> new OffsetFileLease.Slot()).acquire(own);
+        return new GroupCore(
+                world.consumerProtocol,
+                world.config,
+                () -> new Uuid(1, 1),
+                account,
+                new OffsetStore(shared, lease),
+                count -> {});
+    }
 
-/** Advances the checkpoint of a follower that has the same log. */
-CheckpointPass.Result follow() { return follow(memory, () -> log.replica(0)); }
+    /** Advances the checkpoint of a follower that has the same log. */
+    CheckpointPass.Result follow() {
+        return follow(memory, () -> log.replica(0));
+    }
 
-CheckpointPass.Result follow(CoordinatorMemory budget, CheckpointPass.Source source) {
-try {
-return new CheckpointPass<GroupRecord, GroupRequest>(source, world.codec, budget, account -> newCore(account, storage.forFollowers(), followerFiles), world.image()).run(log.replica(0).highWatermark());
-} catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    CheckpointPass.Result follow(CoordinatorMemory budget, CheckpointPass.Source source) {
+        try {
+            return new CheckpointPass<GroupRecord, GroupRequest>(
+                            source,
+                            world.codec,
+                            budget,
+                            account -> newCore(account, storage.forFollowers(), followerFiles),
+                            world.image())
+                    .run(log.replica(0).highWatermark());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-/** Swaps the roles of the leader and the follower. */
-void failOver() {
-MemoryOffsetFiles previous = files;
-files = followerFiles;
-followerFiles = previous;
-restart();
-}
+    /** Swaps the roles of the leader and the follower. */
+    void failOver() {
+        MemoryOffsetFiles previous = files;
+        files = followerFiles;
+        followerFiles = previous;
+        restart();
+    }
 
-/** Loads the core, also if the first attempt finds that the checkpoint does not match the log. */
+    /** Loads the core, also if the first attempt finds that the checkpoint does not match the log. */
     void awaitLoad() {
         replayed = -1;
         for (int attempt = 0; replayed < 0; attempt++) {

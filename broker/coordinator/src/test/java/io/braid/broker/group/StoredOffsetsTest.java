@@ -117,7 +117,9 @@ class StoredOffsetsTest {
 
         for (int step = 0; step < 1200; step++) {
             step(random, heap, stored);
-if (step % 7 == 0) { stored.follow(); }
+            if (step % 7 == 0) {
+                stored.follow();
+            }
             stored.runOne(random.nextInt(4) == 0 ? stored.reads : stored.writes);
         }
 
@@ -348,117 +350,130 @@ if (step % 7 == 0) { stored.follow(); }
 
     // ---- followers
 
-@ParameterizedTest
-@ValueSource(ints = {0, OffsetStorage.HEAP_TOPICS})
-void firstLeadershipStartsFromTheFollowersCheckpointOfCommittedRecords(int heapTopics) {
-OffsetsPartition partition = filled(new Limits(Long.MAX_VALUE, OffsetStorage.HEAP_OFFSETS, heapTopics, REQUEST));
-partition.call(commitPending("g", "t", new int[] {WIDE - 1}, 3, 1, partition.log.nowMs));
-partition.log.holdsBack = true;
-partition.submit(commit("g", 0, 10, 2));
-long usedBytes = partition.memory.usedBytes();
+    @ParameterizedTest
+    @ValueSource(ints = {0, OffsetStorage.HEAP_TOPICS})
+    void firstLeadershipStartsFromTheFollowersCheckpointOfCommittedRecords(int heapTopics) {
+        OffsetsPartition partition =
+                filled(new Limits(Long.MAX_VALUE, OffsetStorage.HEAP_OFFSETS, heapTopics, REQUEST));
+        partition.call(commitPending("g", "t", new int[] {WIDE - 1}, 3, 1, partition.log.nowMs));
+        partition.log.holdsBack = true;
+        partition.submit(commit("g", 0, 10, 2));
+        long usedBytes = partition.memory.usedBytes();
 
-partition.follow();
-assertThat(partition.memory.usedBytes()).isEqualTo(usedBytes);
-partition.log.release();
-partition.failOver();
+        partition.follow();
+        assertThat(partition.memory.usedBytes()).isEqualTo(usedBytes);
+        partition.log.release();
+        partition.failOver();
 
-assertThat(partition.replayed).isEqualTo(10);
-partition.call(end(1, true));
-assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE - 11, 2L, 10, 3L, 1));
-}
+        assertThat(partition.replayed).isEqualTo(10);
+        partition.call(end(1, true));
+        assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE - 11, 2L, 10, 3L, 1));
+    }
 
-@Test
-void leadershipDuringAPassKeepsItsProgressAndFencesItsWrites() {
-OffsetsPartition partition = filled(new Limits(Long.MAX_VALUE, 0, 1, 1000));
-MemoryOffsetFiles files = partition.followerFiles;
+    @Test
+    void leadershipDuringAPassKeepsItsProgressAndFencesItsWrites() {
+        OffsetsPartition partition = filled(new Limits(Long.MAX_VALUE, 0, 1, 1000));
+        MemoryOffsetFiles files = partition.followerFiles;
 
-assertThatThrownBy(() -> partition.follow(partition.memory, () -> {
-if (partition.files != files && files.readCheckpoint().isPresent()) {
-partition.failOver();
-partition.settle();
-}
-return partition.log.replica(0);
-})).rootCause().hasMessageContaining("taken over");
+        assertThatThrownBy(() -> partition.follow(partition.memory, () -> {
+                    if (partition.files != files && files.readCheckpoint().isPresent()) {
+                        partition.failOver();
+                        partition.settle();
+                    }
+                    return partition.log.replica(0);
+                }))
+                .rootCause()
+                .hasMessageContaining("taken over");
 
-assertThat(partition.replayed).isBetween(1L, WIDE - 8000L);
-partition.restart();
-assertThat(partition.replayed).isZero();
-assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE));
-}
+        assertThat(partition.replayed).isBetween(1L, WIDE - 8000L);
+        partition.restart();
+        assertThat(partition.replayed).isZero();
+        assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE));
+    }
 
-@Test
-void revokedLeaseChangesNoFile() throws IOException {
-MemoryOffsetFiles files = filled(LIMITS).files;
-Set<Long> runs = files.runIds();
-byte[] checkpoint = files.readCheckpoint().orElseThrow();
-OffsetFileLease lease = new OffsetFileLease.Slot().acquire(files);
+    @Test
+    void revokedLeaseChangesNoFile() throws IOException {
+        MemoryOffsetFiles files = filled(LIMITS).files;
+        Set<Long> runs = files.runIds();
+        byte[] checkpoint = files.readCheckpoint().orElseThrow();
+        OffsetFileLease lease = new OffsetFileLease.Slot().acquire(files);
 
-assertThatThrownBy(() -> lease.create((id, out) -> { lease.revoke(); out.write(new byte[1]); })).isInstanceOf(IOException.class);
-assertThatThrownBy(() -> lease.writeCheckpoint(new byte[1])).isInstanceOf(IOException.class);
-lease.deleteCheckpoint();
-lease.deleteRuns(runs);
-lease.deleteRunsExcept(Set.of());
+        assertThatThrownBy(() -> lease.create((id, out) -> {
+                    lease.revoke();
+                    out.write(new byte[1]);
+                }))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> lease.writeCheckpoint(new byte[1])).isInstanceOf(IOException.class);
+        lease.deleteCheckpoint();
+        lease.deleteRuns(runs);
+        lease.deleteRunsExcept(Set.of());
 
-assertThat(files.runIds()).isEqualTo(runs);
-assertThat(files.readCheckpoint()).containsSame(checkpoint);
-}
+        assertThat(files.runIds()).isEqualTo(runs);
+        assertThat(files.readCheckpoint()).containsSame(checkpoint);
+    }
 
-@Test
-void uncleanElectionDuringAPassMixesNoHistories() {
-OffsetsPartition lost = filled(new Limits(Long.MAX_VALUE, 0, 1, 1000));
-OffsetsPartition elected = new OffsetsPartition(world, BUDGET, lost.storage.limits());
-fill(elected, WIDE, 2);
+    @Test
+    void uncleanElectionDuringAPassMixesNoHistories() {
+        OffsetsPartition lost = filled(new Limits(Long.MAX_VALUE, 0, 1, 1000));
+        OffsetsPartition elected = new OffsetsPartition(world, BUDGET, lost.storage.limits());
+        fill(elected, WIDE, 2);
 
-assertThatThrownBy(() -> elected.follow(elected.memory,
- () -> (elected.followerFiles.readCheckpoint().isEmpty() ? lost : elected).log.replica(0))).hasMessageContaining("no longer has the batch");
-elected.follow();
-elected.failOver();
+        assertThatThrownBy(() -> elected.follow(
+                        elected.memory,
+                        () -> (elected.followerFiles.readCheckpoint().isEmpty() ? lost : elected).log.replica(0)))
+                .hasMessageContaining("no longer has the batch");
+        elected.follow();
+        elected.failOver();
 
-assertThat(elected.replayed).isZero();
-assertThat(offsets(elected)).isEqualTo(Map.of(2L, WIDE));
-}
+        assertThat(elected.replayed).isZero();
+        assertThat(offsets(elected)).isEqualTo(Map.of(2L, WIDE));
+    }
 
-@Test
-void followerRebuildsCorruptFiles() {
-OffsetsPartition partition = filled(LIMITS);
-partition.follow();
-partition.followerFiles.readCheckpoint().orElseThrow()[10] ^= 1;
-partition.follow();
-partition.followerFiles.runIds().stream().map(partition.followerFiles.runs()::bytes).max(Comparator.comparingInt(run -> run.length)).orElseThrow()[10] ^= 1;
-fill(partition, WIDE, 2);
+    @Test
+    void followerRebuildsCorruptFiles() {
+        OffsetsPartition partition = filled(LIMITS);
+        partition.follow();
+        partition.followerFiles.readCheckpoint().orElseThrow()[10] ^= 1;
+        partition.follow();
+        partition.followerFiles.runIds().stream()
+                .map(partition.followerFiles.runs()::bytes)
+                .max(Comparator.comparingInt(run -> run.length))
+                .orElseThrow()[10] ^= 1;
+        fill(partition, WIDE, 2);
 
-assertThatThrownBy(partition::follow).hasRootCauseInstanceOf(CorruptStateException.class);
-partition.follow();
-partition.failOver();
+        assertThatThrownBy(partition::follow).hasRootCauseInstanceOf(CorruptStateException.class);
+        partition.follow();
+        partition.failOver();
 
-assertThat(partition.replayed).isZero();
-assertThat(offsets(partition)).isEqualTo(Map.of(2L, WIDE));
-}
+        assertThat(partition.replayed).isZero();
+        assertThat(offsets(partition)).isEqualTo(Map.of(2L, WIDE));
+    }
 
-@Test
-void followerDeletesTheFilesOfADeletedGroup() {
-OffsetsPartition partition = filled(LIMITS);
-CheckpointSchedule schedule = new CheckpointSchedule(REQUEST, false);
-schedule.onPassed(partition.follow(), partition.log.replica(0));
-assertThat(schedule.isDue(partition.log.replica(0))).isFalse();
-partition.<DeletableGroupResult>call(reply -> new DeleteGroup("g", reply));
-partition.settle();
+    @Test
+    void followerDeletesTheFilesOfADeletedGroup() {
+        OffsetsPartition partition = filled(LIMITS);
+        CheckpointSchedule schedule = new CheckpointSchedule(REQUEST, false);
+        schedule.onPassed(partition.follow(), partition.log.replica(0));
+        assertThat(schedule.isDue(partition.log.replica(0))).isFalse();
+        partition.<DeletableGroupResult>call(reply -> new DeleteGroup("g", reply));
+        partition.settle();
 
-assertThat(schedule.isDue(partition.log.replica(0))).isTrue();
-assertThat(partition.follow().checkpoint()).isEmpty();
-assertThat(partition.followerFiles.runIds()).isEmpty();
-}
+        assertThat(schedule.isDue(partition.log.replica(0))).isTrue();
+        assertThat(partition.follow().checkpoint()).isEmpty();
+        assertThat(partition.followerFiles.runIds()).isEmpty();
+    }
 
-@Test
-void followerStopsAtTheMemoryBudget() {
-OffsetsPartition partition = filled(LIMITS);
-CoordinatorMemory small = new CoordinatorMemory(2000, 1 << 20, false);
+    @Test
+    void followerStopsAtTheMemoryBudget() {
+        OffsetsPartition partition = filled(LIMITS);
+        CoordinatorMemory small = new CoordinatorMemory(2000, 1 << 20, false);
 
-assertThat(partition.follow(small, () -> partition.log.replica(0)).declined()).isTrue();
-assertThat(small.usedBytes()).isZero();
-}
+        assertThat(partition.follow(small, () -> partition.log.replica(0)).declined())
+                .isTrue();
+        assertThat(small.usedBytes()).isZero();
+    }
 
-// ---- faults
+    // ---- faults
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

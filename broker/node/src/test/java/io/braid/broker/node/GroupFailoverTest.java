@@ -78,45 +78,64 @@ class GroupFailoverTest {
     }
 
     @Test
-void firstLeadershipStartsFromACheckpoint() throws Exception {
-int partitions = 60_000;
-Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-for (int partition = 0; partition < partitions; partition++) {
-offsets.put(new TopicPartition("t", partition), new OffsetAndMetadata(partition));
-}
-try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, "offsets.topic.num.partitions", "1")) {
-Admin admin = cluster.admin();
-admin.createTopics(List.of(new NewTopic("t", partitions, (short) 3))).all().get(60, TimeUnit.SECONDS);
-cluster.awaitLatestMetadata();
-admin.alterConsumerGroupOffsets("g", offsets).all().get(60, TimeUnit.SECONDS);
-await("every replica has a checkpoint").until(() -> IntStream.of(1, 2, 3).allMatch(id -> Files.exists(cluster.data(id).resolve("offsets/0/checkpoint"))));
-offsets.put(TP, new OffsetAndMetadata(7));
-admin.alterConsumerGroupOffsets("g", Map.of(TP, offsets.get(TP))).all().get(60, TimeUnit.SECONDS);
+    void firstLeadershipStartsFromACheckpoint() throws Exception {
+        int partitions = 60_000;
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        for (int partition = 0; partition < partitions; partition++) {
+            offsets.put(new TopicPartition("t", partition), new OffsetAndMetadata(partition));
+        }
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, "offsets.topic.num.partitions", "1")) {
+            Admin admin = cluster.admin();
+            admin.createTopics(List.of(new NewTopic("t", partitions, (short) 3)))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+            cluster.awaitLatestMetadata();
+            admin.alterConsumerGroupOffsets("g", offsets).all().get(60, TimeUnit.SECONDS);
+            await("every replica has a checkpoint").until(() -> IntStream.of(1, 2, 3)
+                    .allMatch(id -> Files.exists(cluster.data(id).resolve("offsets/0/checkpoint"))));
+            offsets.put(TP, new OffsetAndMetadata(7));
+            admin.alterConsumerGroupOffsets("g", Map.of(TP, offsets.get(TP)))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
 
-try (Loads loads = new Loads()) {
-cluster.take(cluster.leader("__consumer_offsets")).close();
+            try (Loads loads = new Loads()) {
+                cluster.take(cluster.leader("__consumer_offsets")).close();
 
-assertThat(admin.listConsumerGroupOffsets("g").partitionsToOffsetAndMetadata().get(60, TimeUnit.SECONDS)).isEqualTo(offsets);
-assertThat(loads.replayedRecords).isNotEmpty().allMatch(records -> records < partitions);
-}
-}
-}
+                assertThat(admin.listConsumerGroupOffsets("g")
+                                .partitionsToOffsetAndMetadata()
+                                .get(60, TimeUnit.SECONDS))
+                        .isEqualTo(offsets);
+                assertThat(loads.replayedRecords).isNotEmpty().allMatch(records -> records < partitions);
+            }
+        }
+    }
 
-/** Collects the number of records that each load of a coordinator replays. */
-private static final class Loads extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-final List<Long> replayedRecords = new CopyOnWriteArrayList<>();
-private final Logger logger = (Logger) LoggerFactory.getLogger(CoordinatorPartition.class);
+    /** Collects the number of records that each load of a coordinator replays. */
+    private static final class Loads extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+        final List<Long> replayedRecords = new CopyOnWriteArrayList<>();
+        private final Logger logger = (Logger) LoggerFactory.getLogger(CoordinatorPartition.class);
 
-Loads() { start(); logger.setLevel(Level.DEBUG); logger.addAppender(this); }
+        Loads() {
+            start();
+            logger.setLevel(Level.DEBUG);
+            logger.addAppender(this);
+        }
 
-@Override protected void append(ILoggingEvent event) {
-if (event.getMessage().startsWith("event=coordinator_loaded ")) { replayedRecords.add((Long) event.getArgumentArray()[2]); }
-}
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getMessage().startsWith("event=coordinator_loaded ")) {
+                replayedRecords.add((Long) event.getArgumentArray()[2]);
+            }
+        }
 
-@Override public void close() { logger.detachAppender(this); logger.setLevel(null); }
-}
+        @Override
+        public void close() {
+            logger.detachAppender(this);
+            logger.setLevel(null);
+        }
+    }
 
-private static KafkaConsumer<byte[], byte[]> member(String bootstrap, String protocol) {
+    private static KafkaConsumer<byte[], byte[]> member(String bootstrap, String protocol) {
         Properties p = new Properties();
         p.put("bootstrap.servers", bootstrap);
         p.put("reconnect.backoff.max.ms", "100");
