@@ -17,6 +17,7 @@ import io.braid.log.copy.SnapshotManifest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -79,7 +80,8 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     }
 
     @Override
-    public void finish(int shardId, SnapshotInstall install) throws IOException {
-        replication.finishInstall(shardId, install);
+    public void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted)
+            throws IOException {
+        replication.finishInstall(shardId, install, leaderEpoch, wanted);
     }
 }

@@ -70,6 +70,9 @@ final class FetchLane {
          * {@link FetchLane#locate}.
          */
         void copySnapshot(int shardId, int leaderEpoch);
+
+        /** Called before the shard applies a response. A copy must not replace the entries that it then acknowledges. */
+        void cancelCopy(int shardId);
     }
 
     private final NodeRuntime runtime;
@@ -154,10 +157,6 @@ final class FetchLane {
                 other.follow(shard.shardId, shard.leaderEpoch);
             }
         }
-    }
-
-    boolean follows(int shardId) {
-        return followed.containsKey(shardId);
     }
 
     /** Sets the leader's endpoint. A new endpoint or a new incarnation of the leader forces a reconnect. */
@@ -428,6 +427,7 @@ final class FetchLane {
             LOG.debug("event=replica_refused shard={} leader={} error={}", shard.shardId, leaderId, updates.error());
             retryLater(shard, REJECTED_RETRY_MS);
         } else {
+            host.cancelCopy(shard.shardId);
             apply(shard, updates, frame, applying);
         }
     }

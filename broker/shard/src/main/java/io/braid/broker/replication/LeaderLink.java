@@ -4,9 +4,12 @@ import io.braid.broker.peer.ReplicationLane;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.Endpoint;
 import io.netty.channel.EventLoop;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +19,23 @@ import org.slf4j.LoggerFactory;
  * others use a second lane, or a third if they have a {@linkplain CopyThrottles separate throttle}. Methods may be
  * called from any thread, and take effect in order on the link's event loop, which owns its state.
  */
-final class LeaderLink {
+final class LeaderLink implements FetchLane.Host {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLink.class);
+
+    /** See {@link SnapshotCopier#copy}. */
+    interface Copier {
+        void copy(SnapshotCopier.Job job, ScheduledExecutorService on, Runnable then);
+    }
+
+    /** The need for a copy. A shard that changes lanes or reconnects requests it again, so several jobs can share one. */
+    private static final class NeededCopy {
+        final int leaderEpoch;
+        volatile boolean canceled;
+
+        NeededCopy(int leaderEpoch) {
+            this.leaderEpoch = leaderEpoch;
+        }
+    }
 
     private final int leaderId;
     private final EventLoop loop;
@@ -26,6 +44,8 @@ final class LeaderLink {
     private final FetchLane named;
     private final List<FetchLane> lanes;
     private final CopyThrottles throttles;
+    private final Copier copier;
+    private final IntObjectMap<NeededCopy> copies = new IntObjectHashMap<>();
     private Optional<Endpoint> endpoint = Optional.empty();
     private long leaderIncarnation = -1;
 
@@ -36,14 +56,14 @@ final class LeaderLink {
             ClusterView membership,
             EventLoop loop,
             CopyThrottles throttles,
-            SnapshotCopier copier,
+            Copier copier,
             RandomGenerator random) {
         this.leaderId = leaderId;
         this.loop = loop;
         this.throttles = throttles;
-        FetchLane.Host host = (shardId, leaderEpoch) -> copy(copier, shardId, leaderEpoch);
+        this.copier = copier;
         this.inSync = new FetchLane(
-                leaderId, ReplicationLane.IN_SYNC, settings, shards, membership, loop, throttles.all(), host, random);
+                leaderId, ReplicationLane.IN_SYNC, settings, shards, membership, loop, throttles.all(), this, random);
         this.catchingUp = new FetchLane(
                 leaderId,
                 ReplicationLane.CATCHING_UP,
@@ -52,7 +72,7 @@ final class LeaderLink {
                 membership,
                 loop,
                 throttles.all(),
-                host,
+                this,
                 random);
         this.named = new FetchLane(
                 leaderId,
@@ -62,7 +82,7 @@ final class LeaderLink {
                 membership,
                 loop,
                 throttles.named(),
-                host,
+                this,
                 random);
         this.lanes = List.of(inSync, catchingUp, named);
     }
@@ -70,6 +90,9 @@ final class LeaderLink {
     /** Starts following a shard in the lane that matches its ISR membership. */
     void follow(int shardId, int leaderEpoch, boolean isInSync) {
         onLoop(() -> {
+            if (copies.containsKey(shardId) && copies.get(shardId).leaderEpoch != leaderEpoch) {
+                cancelCopy(shardId);
+            }
             FetchLane chosen = isInSync ? inSync : throttles.isNamed(shardId) ? named : catchingUp;
             for (FetchLane lane : lanes) {
                 if (!lane.equals(chosen)) {
@@ -89,7 +112,10 @@ final class LeaderLink {
     }
 
     void unfollow(int shardId) {
-        onLoop(() -> lanes.forEach(lane -> lane.unfollow(shardId)));
+        onLoop(() -> {
+            cancelCopy(shardId);
+            lanes.forEach(lane -> lane.unfollow(shardId));
+        });
     }
 
     /** Reports a higher acknowledged LSN for a shard. */
@@ -116,13 +142,25 @@ final class LeaderLink {
     }
 
     void close() {
-        onLoop(() -> lanes.forEach(FetchLane::close));
+        onLoop(() -> {
+            copies.values().forEach(needed -> needed.canceled = true);
+            lanes.forEach(FetchLane::close);
+        });
     }
 
-    private void copy(SnapshotCopier copier, int shardId, int leaderEpoch) {
+    @Override
+    public void cancelCopy(int shardId) {
+        NeededCopy needed = copies.remove(shardId);
+        if (needed != null) {
+            needed.canceled = true;
+        }
+    }
+
+    @Override
+    public void copySnapshot(int shardId, int leaderEpoch) {
+        NeededCopy needed = copies.computeIfAbsent(shardId, id -> new NeededCopy(leaderEpoch));
         copier.copy(
-                new SnapshotCopier.Job(leaderId, endpoint, shardId, leaderEpoch, () -> lanes.stream()
-                        .anyMatch(lane -> lane.follows(shardId))),
+                new SnapshotCopier.Job(leaderId, endpoint, shardId, leaderEpoch, () -> !needed.canceled),
                 loop,
                 () -> lanes.forEach(lane -> lane.locate(shardId)));
     }

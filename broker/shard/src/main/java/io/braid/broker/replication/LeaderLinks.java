@@ -127,8 +127,8 @@ public final class LeaderLinks implements FollowListener, AutoCloseable {
 
     private LeaderLink link(int leaderId) {
         EventLoop loop = group.next();
-        LeaderLink created =
-                new LeaderLink(leaderId, settings, shards, membership, loop, throttles, copier, runtime.fastRandom());
+        LeaderLink created = new LeaderLink(
+                leaderId, settings, shards, membership, loop, throttles, copier::copy, runtime.fastRandom());
         connect(created, membership.image().broker(leaderId));
         return created;
     }

@@ -97,7 +97,7 @@ final class SnapshotCopier implements AutoCloseable {
      * One shard to copy.
      *
      * @param endpoint the leader's endpoint
-     * @param wanted returns false once the shard has another leader; called on any thread
+     * @param wanted returns false once the shard fetches again or has another leader; called on any thread
      */
     record Job(int leaderId, Optional<Endpoint> endpoint, int shardId, int leaderEpoch, BooleanSupplier wanted) {}
 
@@ -217,7 +217,7 @@ final class SnapshotCopier implements AutoCloseable {
             if (!copyFiles(job, client, snapshot.snapshotId(), install)) {
                 return false;
             }
-            target.finish(job.shardId(), install);
+            target.finish(job.shardId(), install, job.leaderEpoch(), job.wanted());
             LOG.info(
                     "event=replica_copied shard={} end_lsn={}",
                     job.shardId(),

@@ -3,12 +3,13 @@ package io.braid.broker.replication;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /** The destination of a shard snapshot. Its methods block and are called on the copier thread. */
 public interface SnapshotTarget {
     /** Starts a copy, or resumes an interrupted one. */
     SnapshotInstall begin(int shardId, SnapshotManifest manifest) throws IOException;
 
-    /** Replaces the shard's log with the completed copy and reopens it. */
-    void finish(int shardId, SnapshotInstall install) throws IOException;
+    /** Replaces the shard's log with the completed copy and reopens it. Throws if the copy is of another epoch, or no longer wanted. */
+    void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) throws IOException;
 }

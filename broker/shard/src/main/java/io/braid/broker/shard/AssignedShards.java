@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -213,18 +214,20 @@ final class AssignedShards {
     }
 
     /** See {@link ShardReplication#finishInstall}. */
-    void replaceLog(int shardId, SnapshotInstall install) throws IOException {
+    void replaceLog(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) throws IOException {
         synchronized (opening) {
-            ShardAssignment wanted = assignments.get(shardId);
-            if (wanted == null || wanted.replica(brokerId).isEmpty()) {
+            ShardAssignment current = assignments.get(shardId);
+            if (current == null || current.replica(brokerId).isEmpty()) {
                 throw new IOException("shard " + shardId + " is no longer assigned to this broker");
             }
             if (suspended.contains(shardId)) {
                 throw new IOException("shard " + shardId + " is rebuilding its state");
             }
+            requireCurrentCopy(shardId, current.leaderEpoch() == leaderEpoch && wanted.getAsBoolean());
             leading.remove(shardId);
             shards.retire(shardId);
             try {
+                requireCurrentCopy(shardId, wanted.getAsBoolean()); // The log could acknowledge entries until now.
                 install.finish();
             } finally {
                 ShardHost opened = shards.open(shardId);
@@ -233,6 +236,12 @@ final class AssignedShards {
                     opened.thread().submitBlocking(nowMs -> assignHost(opened, assignment, nowMs));
                 }
             }
+        }
+    }
+
+    private static void requireCurrentCopy(int shardId, boolean isCurrent) throws IOException {
+        if (!isCurrent) {
+            throw new IOException("shard " + shardId + " has continued without this copy");
         }
     }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -117,9 +118,12 @@ public final class ShardReplication {
      * Replaces the shard's log with a completed copy and opens it. The shard appears absent during the call, and
      * afterward has the role from the latest image. Blocks, and must not be called on a shard thread.
      *
-     * @throws IOException if the copy could not be installed or opened; the old log is used again if possible
+     * @param leaderEpoch the epoch of the leader that sent the copy
+     * @param wanted returns false if the log may have received entries since the copy was requested
+     * @throws IOException if the copy is outdated, or could not be installed or opened; the old log is used again if possible
      */
-    public void finishInstall(int shardId, SnapshotInstall install) throws IOException {
-        assigned.replaceLog(shardId, install);
+    public void finishInstall(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted)
+            throws IOException {
+        assigned.replaceLog(shardId, install, leaderEpoch, wanted);
     }
 }

@@ -24,10 +24,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ConditionFactory;
@@ -357,6 +361,44 @@ class ReplicationLinkTest {
         links.unfollow(7);
     }
 
+    @Test
+    void copiesAreCanceledBeforeTheShardAcknowledgesNewerEntries() throws InterruptedException {
+        BlockingQueue<SnapshotCopier.Job> jobs = new LinkedBlockingQueue<>();
+        LeaderLink link = new LeaderLink(
+                LEADER,
+                new ReplicaFetchSettings(FOLLOWER, 1 << 20, LONG_WAIT_MS, CopyLimits.NONE, ConnectOptions.DEFAULT),
+                follower,
+                followerKnows,
+                group.next(),
+                new CopyThrottles(Long.MAX_VALUE),
+                (job, on, then) -> jobs.add(job),
+                new SplittableRandom(1));
+        link.connectTo(
+                followerKnows.image().broker(LEADER).map(broker -> broker.endpoints()
+                        .get(0)),
+                10);
+        leader.lead(7, 5);
+        follower.follow(7, LEADER, 5);
+        leader.reject(7, Errors.OFFSET_OUT_OF_RANGE);
+        link.follow(7, 5, true);
+        SnapshotCopier.Job first = jobs.take();
+        link.follow(7, 5, false);
+        List<SnapshotCopier.Job> both = List.of(first, jobs.take());
+        assertThat(both).allMatch(job -> job.wanted().getAsBoolean());
+
+        leader.reject(7, Errors.NONE);
+        leader.append(7, 5, 1);
+        link.follow(7, 5, true);
+        WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
+        assertThat(both).noneMatch(job -> job.wanted().getAsBoolean());
+
+        leader.reject(7, Errors.OFFSET_OUT_OF_RANGE);
+        SnapshotCopier.Job ofOldEpoch = jobs.take();
+        link.follow(7, 6, true);
+        WAIT.until(() -> !ofOldEpoch.wanted().getAsBoolean());
+        link.close();
+    }
+
     /** Fails the test if a snapshot is copied. */
     private static final class NoCopies implements SnapshotTarget {
         @Override
@@ -365,7 +407,7 @@ class ReplicationLinkTest {
         }
 
         @Override
-        public void finish(int shardId, SnapshotInstall install) {
+        public void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) {
             throw new AssertionError();
         }
     }
