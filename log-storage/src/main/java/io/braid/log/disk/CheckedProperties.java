@@ -30,7 +30,7 @@ public final class CheckedProperties {
             return Optional.empty(); // a malformed escape
         }
         Object crc = properties.remove(CRC);
-        boolean intact = crc == null || crc.equals(crcOf(properties));
+        boolean intact = crc == null ? !hasMergedCrc(properties) : crc.equals(crcOf(properties));
         return intact ? Optional.of(properties) : Optional.empty();
     }
 
@@ -39,6 +39,12 @@ public final class CheckedProperties {
         Properties properties = new Properties();
         properties.putAll(values);
         DurableFiles.writeAtomically(file, lines(properties) + CRC + "=" + crcOf(properties) + "\n");
+    }
+
+    /** Detects a corrupt line break before the checksum, which would otherwise look like a file of an older version. */
+    private static boolean hasMergedCrc(Properties properties) {
+        return properties.values().stream()
+                .anyMatch(value -> value.toString().matches("(?s).*" + CRC + "=[0-9a-f]{8}"));
     }
 
     private static String crcOf(Properties properties) {
