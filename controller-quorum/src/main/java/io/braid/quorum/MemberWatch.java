@@ -3,6 +3,7 @@ package io.braid.quorum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  *     controller.
  * <li>Reconnects to unresponsive voters ({@link SilentVoters}).
  * <li>Backs up the term and the voters, which Ratis loses if a write fails, and checks the free disk space.
+ * <li>Deletes the files of aborted snapshot transfers.
  * </ul>
  */
 final class MemberWatch implements AutoCloseable {
@@ -48,6 +50,7 @@ final class MemberWatch implements AutoCloseable {
     private final Runnable onClosed;
     private final ScheduledThreadPoolExecutor thread;
     private Optional<RaftStateBackup> noted = Optional.empty();
+    private List<Path> transfers = List.of();
     private String lastWarning = "";
     private int closedChecks;
     private long startedNs = System.nanoTime();
@@ -103,6 +106,7 @@ final class MemberWatch implements AutoCloseable {
             voters.check(division, System.nanoTime());
             space.check();
             note(division);
+            transfers = new RatisInstallation(RaftDirectory.group(directory)).deleteAborted(transfers);
         } catch (IOException | RuntimeException e) {
             if (!e.toString().equals(lastWarning)) {
                 lastWarning = e.toString();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -56,6 +57,24 @@ record RatisInstallation(Path group) {
             DurableFiles.force(directory);
         }
         CheckedProperties.write(received.resolve(MARKER), Map.of("version", "1", "index", Long.toString(index)));
+    }
+
+    /**
+     * Deletes the transfers that a newer one has replaced, which Ratis would leave on the disk.
+     *
+     * @param known the previous result
+     * @return the remaining transfers
+     */
+    List<Path> deleteAborted(List<Path> known) throws IOException {
+        List<Path> newer = new ArrayList<>(DurableFiles.list(transfers()));
+        newer.removeAll(known);
+        if (newer.isEmpty()) {
+            return known;
+        }
+        for (Path aborted : known) {
+            DurableFiles.deleteTree(aborted);
+        }
+        return newer;
     }
 
     /** Completes a marked installation, and discards any other. Call it before Ratis opens the directory. */

@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -58,6 +58,9 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     private volatile long completed = -1;
     private volatile long newestBytes;
     private volatile boolean idle = true;
+
+    /** The names of the topic files of the second newest snapshot. Owned by the writer. */
+    private List<String> previousFiles = List.of();
 
     SnapshotStorage(int entriesBetween, TopicStore topics) {
         this.topics = topics;
@@ -192,8 +195,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
             MD5FileUtil.saveMD5File(target, md5);
             Files.move(unfinished, target.toPath(), StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.force(directory.toPath());
-            List<TopicFile> retained = new ArrayList<>(TopicStore.files(state.image()));
-            retained.addAll(latest == null ? List.of() : latest.topicFiles());
+            previousFiles = latestFiles();
             latest = new RatisSnapshot(new FileInfo(target.toPath(), md5), at, state.image(), topics);
             newestBytes = bytes;
             completed = at.getIndex();
@@ -203,7 +205,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
                     return RETAINED;
                 }
             });
-            new TopicDirectory(topics, directory.toPath()).retain(retained);
+
             LOG.debug(
                     "metadata snapshot index={} bytes={} ms={}",
                     at.getIndex(),
@@ -213,5 +215,14 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
             LOG.error("cannot write metadata snapshot index={}: {}; will retry later", at.getIndex(), e.toString());
             FileUtils.deletePathQuietly(unfinished); // frees its space, in case the disk is full
         }
+        new TopicDirectory(topics, directory.toPath())
+                .retainNames(Stream.concat(previousFiles.stream(), latestFiles().stream())
+                        .toList());
+    }
+
+    private List<String> latestFiles() {
+        return latest == null
+                ? List.of()
+                : latest.topicFiles().stream().map(TopicFile::name).toList();
     }
 }

@@ -23,10 +23,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * A directory of topic files. A file's name is random and identifies its contents on every node. A file stays readable
@@ -113,7 +111,10 @@ final class TopicDirectory implements TopicFileAccess {
 
     /** Deletes all other topic files, including unfinished ones. Only logs a failure. */
     void retain(Collection<TopicFile> files) {
-        Set<String> names = files.stream().map(TopicFile::name).collect(Collectors.toSet());
+        retainNames(files.stream().map(TopicFile::name).toList());
+    }
+
+    void retainNames(Collection<String> names) {
         try {
             for (Path file : DurableFiles.list(path)) {
                 String name = file.getFileName().toString();

@@ -52,6 +52,7 @@ class RatisInstallationTest {
             broker.unfence().get();
             int lagging = quorum.followerId();
             quorum.kill(lagging);
+            quorum.createTopics(1_000_000, 10_000); // a file of several chunks
             AtomicInteger next = new AtomicInteger();
             Runnable changes = () -> IntStream.range(0, 8).forEach(i -> quorum.createTopics(next.getAndAdd(3), 3));
             changes.run();
@@ -109,6 +110,19 @@ class RatisInstallationTest {
         assertThatThrownBy(new RatisInstallation(RaftDirectory.group(directory))::prepare)
                 .hasMessageContaining("cannot read the topic file");
         assertThat(received).doesNotExist();
+    }
+
+    @Test
+    void transferIsDeletedOnlyWhenAnotherStarts() throws Exception {
+        RatisInstallation installation = new RatisInstallation(RaftDirectory.group(directory));
+        Path first = receive();
+        List<Path> known = installation.deleteAborted(installation.deleteAborted(List.of()));
+        assertThat(first).exists();
+
+        Path second = Files.createDirectory(first.resolveSibling("snapshot-2"));
+        installation.deleteAborted(known);
+
+        assertThat(DurableFiles.list(first.getParent())).containsExactly(second);
     }
 
     /** Creates the directory of a complete transfer, whose snapshot is ahead of the log. */

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +34,9 @@ class BackupCommandsTest {
     }
 
     private TestNode start(String name, String... settings) throws Exception {
-        return TestNode.start(dir.resolve(name), BackupSupport.settings(store, settings));
+        String[] withTopicFiles = Stream.concat(Stream.of("metadata.topics.flush.count", "1"), Stream.of(settings))
+                .toArray(String[]::new);
+        return TestNode.start(dir.resolve(name), BackupSupport.settings(store, withTopicFiles));
     }
 
     /** Writes one archived record and one that is probably not archived yet. */

@@ -60,6 +60,8 @@ class TopicRestoreTest {
                 dir.resolve("data"),
                 BackupSupport.settings(
                         store,
+                        "metadata.topics.flush.count",
+                        "1",
                         "log.retention.check.interval.ms",
                         "100",
                         "log.cleaner.backoff.ms",

@@ -26,6 +26,9 @@ final class MetadataOracle {
     MetadataOracle(NodeProbes probes, IntFunction<ShardOracle> shards) {
         this.shards = shards;
         world = probes.cluster().world;
+        probes.count("quorum.TopicDirectory.write", "topic files written");
+        probes.count("quorum.TopicDirectory.receive", "topic files received");
+        probes.count("quorum.BrokerMetadata.confirm", "metadata copies compared");
         probes.after(
                 "controller.MetadataState.apply",
                 (machine, call, result) -> onApplied(

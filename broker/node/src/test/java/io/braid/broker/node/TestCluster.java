@@ -97,6 +97,11 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return nodes.get(id);
     }
 
+    /** Returns the alternating keys and values of a node. */
+    List<String> settings(int id) {
+        return List.of(plan.settings(id));
+    }
+
     public Path data(int id) {
         return plan.data(id);
     }
