@@ -1,5 +1,6 @@
 package io.braid.simulation.net;
 
+import io.braid.simulation.kernel.Calls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -29,6 +30,7 @@ final class SimListener extends ServerSocketChannel implements SimSelector.Sourc
 
     @Override
     public ServerSocketChannel bind(SocketAddress address, int unusedBacklog) throws BindException {
+        Calls.caught(); // A killed process would keep the port from its successor.
         InetSocketAddress bound = host.bind(address);
         if (host.listeners.putIfAbsent(bound.getPort(), this) != null) {
             throw new BindException("Address already in use");
