@@ -320,7 +320,7 @@ public final class ProduceHandler implements ApiHandler {
      * Responds once every shard has its results. On the event loop, a response can start the connection's next request,
      * which must not happen in the middle of an append.
      */
-    private final class Completion implements Runnable {
+    private final class Completion implements AppendTask.Response {
         private final RequestContext ctx;
         private final List<TopicProduce> topics;
         private final AtomicInteger left;

@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,11 +58,13 @@ final class FetchLane {
     /** The time after which the other shards of a response are acknowledged without waiting for a slow one. */
     private static final long SLOW_SHARD_MS = 2;
 
-    /** The shards of one response, which are acknowledged together. */
-    private static final class Applying {
-        int left;
-        boolean acked;
-        boolean timed;
+    /** The size of the largest response that the event loop may append itself. */
+private static final int MAX_INLINE_BYTES = 64 << 10;
+
+/** The shards of one response, which are acknowledged together. */
+private static final class Applying { final boolean small; int left; boolean acked; ScheduledFuture<?> slowShardTimer;
+
+Applying(boolean small) { this.small = small; }
     }
 
     /** The services that a lane needs from its owner. */
@@ -408,7 +412,7 @@ final class FetchLane {
             LOG.info("event=replica_lane_open leader={} lane={} shards={}", leaderId, lane, followed.size());
         }
         throttle.add(lane == ReplicationLane.CATCHING_UP ? response.entriesBytes() : 0, runtime.nowNs());
-        Applying applying = new Applying();
+        Applying applying = new Applying(response.entriesBytes() <= MAX_INLINE_BYTES);
         for (ShardUpdate updates : response.updates()) {
             FollowedShard shard = followed.get(updates.shardId());
             if (shard != null && shard.attempt == updates.attempt() && shard.state == State.FETCHING) {
@@ -448,10 +452,9 @@ final class FetchLane {
                 updates.endLsn(),
                 updates.divergence(),
                 new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()));
-        shards.apply(response, position -> {
+        Consumer<FollowerPosition> next = position -> {
             frame.userDone();
-            loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));
-        });
+            loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying)); }; if (applying.small) { shards.applyInline(response, next); } else { shards.apply(response, next); }
     }
 
     private void onApplied(
@@ -473,10 +476,7 @@ final class FetchLane {
                 applying.acked = true;
             }
         }
-        if (--applying.left == 0) {
-            scheduleSend();
-        } else if (applying.acked && !applying.timed) {
-            applying.timed = true;
+        if (--applying.left == 0) { if (applying.slowShardTimer != null) { applying.slowShardTimer.cancel(false); } scheduleSend(); } else if (applying.acked && applying.slowShardTimer == null) { applying.slowShardTimer =
             loop.schedule(this::send, SLOW_SHARD_MS, TimeUnit.MILLISECONDS);
         }
     }

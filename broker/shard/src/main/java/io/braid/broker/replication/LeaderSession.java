@@ -17,8 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -68,15 +71,21 @@ final class LeaderSession {
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private final ArrayDeque<ServedShard> ready = new ArrayDeque<>();
     private final ArrayDeque<ShardUpdate> pending = new ArrayDeque<>();
-    private final List<ServedShard> commits = new ArrayList<>();
+    
+/** The shards with new commit LSNs, which any thread adds. */
+private final Queue<ServedShard> commits = new ConcurrentLinkedQueue<>();
+
+/** Whether {@link #commitTimer} is running or about to start, so that a commit need not wake the event loop. */
+private final AtomicBoolean awaitsCommits = new AtomicBoolean();
+
     private int nextNumber;
     private long pendingBytes;
     private boolean respondScheduled;
     private boolean commitsDue;
     private boolean unacknowledged; // Whether the last entries sent are unacknowledged.
-    private boolean holds; // Whether a timer is running for a delayed response.
     private boolean ended;
-    private ScheduledFuture<?> timer;
+    private ScheduledFuture<?> timer; private ScheduledFuture<?> commitTimer;
+private ScheduledFuture<?> holdTimer; // Null unless a response is delayed.
 
     /** A request that waits for updates. */
     private record Parked(RequestContext context, int maxBytes, long deadlineNs) {}
@@ -124,7 +133,7 @@ final class LeaderSession {
         unacknowledged &= request.positions().isEmpty();
         for (Position position : request.positions()) {
             ServedShard shard = served.computeIfAbsent(
-                    position.shardId(), id -> new ServedShard(id, one -> loop.execute(() -> onCommit(one))));
+                    position.shardId(), id -> new ServedShard(id, this::onCommit));
             shard.update(position);
             enqueue(shard);
         }
@@ -159,9 +168,9 @@ final class LeaderSession {
         served.clear();
         ready.clear();
         commits.clear();
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        cancel(timer); }
+
+private static void cancel(ScheduledFuture<?> scheduled) { if (scheduled != null) { scheduled.cancel(false); }
     }
 
     private void forget(int shardId) {
@@ -228,17 +237,14 @@ final class LeaderSession {
         }
     }
 
-    private void onCommit(ServedShard shard) {
-        if (!ended && !shard.forgotten && !shard.commitPending) {
-            shard.commitPending = true;
-            commits.add(shard);
-            if (commits.size() == 1) {
-                loop.schedule(this::onCommitsDue, COMMIT_NOTICE_DELAY_MS, TimeUnit.MILLISECONDS);
-            }
-        }
-    }
+    /** Called on the thread that committed. */
+private void onCommit(ServedShard shard) { commits.add(shard);
+if (!awaitsCommits.getAndSet(true)) { loop.execute(this::restartCommitTimer); } }
 
-    private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
+private void restartCommitTimer() { awaitsCommits.set(true); cancel(commitTimer);
+commitTimer = loop.schedule(this::onCommitsDue, COMMIT_NOTICE_DELAY_MS, TimeUnit.MILLISECONDS); }
+
+private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
         if (ended || shard.forgotten || shard.readId != look || !shard.reading) {
             response.entries().release();
             return;
@@ -276,7 +282,7 @@ final class LeaderSession {
     }
 
     private void onCommitsDue() {
-        if (!commits.isEmpty()) {
+        awaitsCommits.set(false); if (!ended && !commits.isEmpty()) {
             commitsDue = true;
             respond();
         }
@@ -298,11 +304,10 @@ final class LeaderSession {
     }
 
     private void hold() {
-        if (!holds) {
-            holds = true;
+        if (holdTimer == null && !pending.isEmpty()) { holdTimer =
             loop.schedule(
                     () -> {
-                        holds = false;
+                        holdTimer = null;
                         if (!pending.isEmpty()) {
                             respond();
                         }
@@ -321,7 +326,7 @@ final class LeaderSession {
     }
 
     private void complete(Parked request) {
-        List<ShardUpdate> updates = new ArrayList<>(Math.min(pending.size() + commits.size(), 64));
+        List<ShardUpdate> updates = new ArrayList<>();
         long bytes = 0;
         while (!pending.isEmpty()) {
             int size = pending.peek().entries().sizeInBytes();
@@ -332,16 +337,16 @@ final class LeaderSession {
             updates.add(pending.poll());
         }
         pendingBytes -= bytes;
-        unacknowledged |= bytes > 0;
-        for (ServedShard shard : commits) {
-            shard.commitPending = false;
+        if (bytes > 0) { unacknowledged = true; restartCommitTimer(); // The next entries usually carry the commit LSN of these.
+}
+if (pending.isEmpty()) { cancel(holdTimer); holdTimer = null; }
+for (ServedShard shard = commits.poll(); shard != null; shard = commits.poll()) {
             shard.takeCommit();
             if (shard.commitLsn > shard.sentCommitLsn && !shard.forgotten && !shard.stopped) {
                 shard.sentCommitLsn = shard.commitLsn;
                 updates.add(commitOnly(shard));
             }
         }
-        commits.clear();
         commitsDue = false;
         LOG.trace("event=replica_fetch_answered follower={} shards={} bytes={}", follower, updates.size(), bytes);
         request.context().reply(ReplicaFetchResponse.of(metadataVersion.getAsLong(), updates));

@@ -42,8 +42,7 @@ final class ServedShard {
     /** Whether an error or a divergence was sent. Nothing more is sent until the follower resets its position. */
     boolean stopped;
 
-    /** Whether the shard is in the session's list of commit LSNs to send. */
-    boolean commitPending;
+    
 
     /** Whether the last read returned over half its limit, so the follower is lagging and reads may go to disk. */
     boolean lagging;

@@ -60,7 +60,10 @@ final class Acknowledgements {
         }
     }
 
-    /** Completes the tasks whose LSNs are now committed or flushed. */
+    /** Returns whether a commit would only send responses, and not start further work such as an append. */
+boolean onlyResponsesWait() { return forCommit.hasOnlyResponses(); }
+
+/** Completes the tasks whose LSNs are now committed or flushed. */
     void advance() {
         forCommit.reached(replica.commitLsn());
         forDisk.reached(replica.ownLsn());
@@ -96,6 +99,8 @@ final class Acknowledgements {
         TaskAck(AppendTask task) {
             this.task = task;
         }
+
+@Override public boolean isResponse() { return task.onDone() instanceof AppendTask.Response; }
 
         @Override
         public void reached() {

@@ -23,7 +23,10 @@ public record AppendTask(
         long deadlineMs,
         Optional<TransactionalWriter> writer,
         Runnable onDone) {
-    /** Creates a task without transactional batches. */
+    /** An {@code onDone} that only responds to a client, so that any event loop may run it in place of the shard thread. */
+public interface Response extends Runnable {}
+
+/** Creates a task without transactional batches. */
     public AppendTask(List<PartitionAppend> appends, boolean waitForCommit, long deadlineMs, Runnable onDone) {
         this(appends, waitForCommit, deadlineMs, Optional.empty(), onDone);
     }

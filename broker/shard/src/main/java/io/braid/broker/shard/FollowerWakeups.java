@@ -48,9 +48,12 @@ final class FollowerWakeups {
         state = NOT_LEADING;
     }
 
-    /** Returns whether the thread must wake up for a fetch or acknowledgement in its inbox. */
+    /** Records a follower's acknowledgement. Any thread. */
+void record(ReplicaFetch fetch) { acked.merge(fetch.brokerId(), fetch.ackLsn(), Math::max); }
+
+/** Returns whether the thread must wake up for a fetch or acknowledgement in its inbox. */
     boolean isUrgent(ReplicaFetch fetch) {
-        acked.merge(fetch.brokerId(), fetch.ackLsn(), Math::max);
+        record(fetch);
         State now = state;
         boolean allCommitted = now.commitLsn >= now.nextLsn;
         boolean toBeCompared = fetch.lastEpoch() != ReplicaFetch.CONTINUES;

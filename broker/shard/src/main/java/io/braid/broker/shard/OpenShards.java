@@ -163,12 +163,16 @@ final class OpenShards {
         }
     }
 
-    /** Submits an action for a follower's fetch. Wakes an idle thread only if {@link FollowerWakeups} says so. */
-    boolean submit(ReplicaFetch fetch, HostAction action) {
-        ShardHost host = hosts.get(fetch.shardId());
-        if (host == null || !host.thread().enqueue(nowMs -> action.run(host, nowMs))) {
-            return false;
-        }
+    /**
+     * Runs an action for a follower's fetch on the calling thread if possible, and otherwise submits it. Wakes an idle
+     * thread only if {@link FollowerWakeups} says so.
+     */
+boolean submit(ReplicaFetch fetch, HostAction action) {
+ShardHost host = hosts.get(fetch.shardId());
+if (host == null) { return false; }
+ShardMessage message = nowMs -> action.run(host, nowMs);
+if (host.thread().writeHere(nowMs -> host.tryServeInline(fetch, message, nowMs))) { return true; }
+if (!host.thread().enqueue(message)) { return false; }
         if (host.wakeups().isUrgent(fetch)) {
             host.thread().wake();
         }

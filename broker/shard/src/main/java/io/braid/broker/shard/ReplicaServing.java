@@ -125,7 +125,7 @@ final class ReplicaServing {
         if (replica.hasEntriesFor(served.fetch(), response)) {
             EntryReader reader = readers.computeIfAbsent(served.fetch().brokerId(), id -> new EntryReader());
             EntryView view = log.entries();
-            served.reads().execute(() -> read(served, response, reader, view, 1));
+            thread.handOff(served.reads(), () -> read(served, response, reader, view, 1));
         } else if (response.matches() && served.interest() != null) {
             waiting.put(served.interest(), served);
             served.interest().onCommit(shardId, response.leaderEpoch(), response.commitLsn());

@@ -231,7 +231,10 @@ final class ShardAppends {
         return internalRows.contains(row);
     }
 
-    /** Completes the appends that are now committed or flushed. */
+    /** See {@link Acknowledgements#onlyResponsesWait}. */
+boolean onlyResponsesWait() { return acks.onlyResponsesWait(); }
+
+/** Completes the appends that are now committed or flushed. */
     void advance() {
         acks.advance();
     }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The replication interface of this broker's shards: leaders serve fetches, followers apply responses, and a log can be
  * replaced with a snapshot.
  *
- * <p>Thread-safe; all work runs on the thread of its shard.
+ * <p>Thread-safe; all work runs on the thread of its shard, or on the calling thread in its place.
  */
 public final class ShardReplication {
     private final LogDirectories directories;
@@ -106,7 +106,13 @@ public final class ShardReplication {
         }
     }
 
-    /**
+    /** Like {@link #apply} for a small response, which the calling thread applies itself if the shard thread is idle. */
+public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
+ShardHost host = shards.find(response.shardId());
+if (host == null || !host.thread().writeHere(nowMs -> host.tryApplyInline(response, position, nowMs))) { apply(response, position); }
+}
+
+/**
      * Starts or resumes copying another replica's log. The shard's current log stays in use until
      * {@link #finishInstall}. Blocks.
      */

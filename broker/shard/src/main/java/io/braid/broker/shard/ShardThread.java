@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
@@ -60,6 +61,9 @@ final class ShardThread implements Runnable {
 
     /** The thread in {@link #runWithFollowUps}, or null. Threads only compare it with themselves, so it need not be volatile. */
     private Thread collector;
+
+/** Null except during an inline write. */
+private Handoffs handoffs;
 
     ShardThread(NodeRuntime runtime, String name) {
         this.runtime = runtime;
@@ -131,9 +135,15 @@ final class ShardThread implements Runnable {
      * @return false if the write must be submitted
      */
     boolean writeHere(LongPredicate write) {
-        if (!borrow()) {
-            return false;
-        }
+Handoffs later = new Handoffs();
+boolean written = writeHere(write, later);
+later.submit();
+return written;
+}
+
+/** Like {@link #writeHere(LongPredicate)} for one of several writes, after which the caller submits the handoffs. */
+boolean writeHere(LongPredicate write, Handoffs later) { if (!borrow()) { return false; }
+handoffs = later;
         try {
             long startMs = runtime.steadyMs();
             if (startMs < inlineWritesFromMs || !write.test(startMs)) {
@@ -147,11 +157,12 @@ final class ShardThread implements Runnable {
             overflow.addFirst(nowMs -> {
                 throw new AssertionError("an inline write failed", e);
             });
-        } finally {
-            giveBack();
-        }
-        return true;
-    }
+        } finally { handoffs = null; giveBack(); } return true; }
+
+/** Passes a task to an executor, immediately or after the current inline write. Shard thread. */
+void handOff(Executor executor, Runnable task) {
+if (handoffs == null) { executor.execute(task); } else { handoffs.add(executor, task); }
+}
 
     /**
      * Runs a message, and then the first {@link #MAX_FOLLOW_UPS} messages that result from it. The shard thread runs any others.
@@ -188,7 +199,8 @@ final class ShardThread implements Runnable {
     private void giveBack() {
         boolean leftWork = !dirty.isEmpty() || !overflow.isEmpty();
         ownership.unlock();
-        if (leftWork) {
+        // The sender of a new message may have skipped the wakeup because of state that the borrower has since changed.
+if (leftWork || inbox.size() > 0) {
             wake();
         }
     }

@@ -295,9 +295,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public void append(Map<Integer, AppendTask> tasks) {
         boolean small = isSmall(tasks.values());
-        List<ShardThread> toWake = new ArrayList<>();
+        List<ShardThread> toWake = new ArrayList<>(); Handoffs handoffs = new Handoffs();
         tasks.forEach((shardId, task) -> {
-            if (small && tryAppendInline(shardId, task)) {
+            if (small && tryAppendInline(shardId, task, handoffs)) {
                 return;
             }
             ShardThread thread =
@@ -306,7 +306,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 toWake.add(thread);
             }
         });
-        toWake.forEach(ShardThread::wake);
+        toWake.forEach(ShardThread::wake); handoffs.submit();
     }
 
     private static boolean isSmall(Collection<AppendTask> tasks) {
@@ -319,9 +319,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return batches <= MAX_INLINE_BATCHES && bytes <= MAX_INLINE_BYTES;
     }
 
-    private boolean tryAppendInline(int shardId, AppendTask task) {
+    private boolean tryAppendInline(int shardId, AppendTask task, Handoffs handoffs) {
         ShardHost host = open.find(shardId);
-        return host != null && host.thread().writeHere(nowMs -> host.tryAppendInline(task, nowMs));
+        return host != null && host.thread().writeHere(nowMs -> host.tryAppendInline(task, nowMs), handoffs);
     }
 
     /** Like {@link #append(int, AppendTask)} for a coordinator, whose appends keep their order with its reads. */

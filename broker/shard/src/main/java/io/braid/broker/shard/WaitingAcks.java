@@ -8,6 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class WaitingAcks {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long earliestDeadlineMs = Long.MAX_VALUE;
+private int continuations; // The acks that are not responses.
 
     /** A pending response. */
     interface Ack {
@@ -15,6 +16,9 @@ final class WaitingAcks {
         void reached();
 
         void failed(Errors error);
+
+/** See {@link AppendTask.Response}. */
+default boolean isResponse() { return false; }
     }
 
     private record Waiting(long lsn, long deadlineMs, Ack ack) {}
@@ -23,13 +27,13 @@ final class WaitingAcks {
      * Adds a response. Responses complete in insertion order, so one with a lower LSN than its predecessor is delayed.
      */
     void add(long lsn, long deadlineMs, Ack ack) {
-        waiting.add(new Waiting(lsn, deadlineMs, ack));
+        waiting.add(new Waiting(lsn, deadlineMs, ack)); continuations += ack.isResponse() ? 0 : 1;
         earliestDeadlineMs = Math.min(earliestDeadlineMs, deadlineMs);
     }
 
     void reached(long lsn) {
         while (!waiting.isEmpty() && waiting.peek().lsn() <= lsn) {
-            waiting.poll().ack().reached();
+            removed(waiting.poll()).reached();
         }
     }
 
@@ -51,7 +55,7 @@ final class WaitingAcks {
             Waiting one = all.next();
             if (one.deadlineMs() <= nowMs) {
                 all.remove();
-                one.ack().failed(error);
+                removed(one).failed(error);
             } else {
                 earliestDeadlineMs = Math.min(earliestDeadlineMs, one.deadlineMs());
             }
@@ -61,8 +65,12 @@ final class WaitingAcks {
     void fail(Errors error) {
         Waiting one;
         while ((one = waiting.poll()) != null) {
-            one.ack().failed(error);
+            removed(one).failed(error);
         }
         earliestDeadlineMs = Long.MAX_VALUE;
     }
+
+boolean hasOnlyResponses() { return continuations == 0; }
+
+private Ack removed(Waiting one) { continuations -= one.ack().isResponse() ? 0 : 1; return one.ack(); }
 }
