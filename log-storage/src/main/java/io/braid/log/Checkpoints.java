@@ -71,7 +71,7 @@ final class Checkpoints {
     Checkpoints(LogContext context, GroupFlusher flusher, FilePins pins, LogState log) {
         this.context = context;
         this.files = context.files();
-        this.runFiles = files.runs(this::onCorrupt);
+        this.runFiles = files.runs(this::onCorrupt).withCachedReads(context.directory().driver());
         this.flusher = flusher;
         this.pins = pins;
         this.log = log;

@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 final class RunCursor implements StateSource {
     private final StateRun run;
-    private final int maxReadAhead;
+    private final int maxReadAhead; private final boolean mayBlock;
     private final StateKey key = new StateKey();
     private final StateKey target = new StateKey();
     private final StateValue block = new StateValue();
@@ -32,15 +32,16 @@ final class RunCursor implements StateSource {
     /** Whether {@link #next} must still return the current entry. */
     private boolean unread;
 
-    RunCursor(StateRun run, int maxReadAhead) {
+    /** @param mayBlock false to throw {@link WouldBlockException} instead of waiting for the disk */
+RunCursor(StateRun run, int maxReadAhead, boolean mayBlock) {
         this.run = run;
-        this.maxReadAhead = maxReadAhead;
+        this.maxReadAhead = maxReadAhead; this.mayBlock = mayBlock;
     }
 
     /** Moves to the entry with this key, and returns whether it exists. */
     boolean find(StateKey wanted, long hash) throws IOException {
         int found = run.groupOf(wanted);
-        if (found == run.groups() || !run.index(found, true).mayContain(hash)) {
+        if (found == run.groups() || !indexOf(found, true).mayContain(hash)) {
             return false;
         }
         seek(wanted);
@@ -58,7 +59,7 @@ final class RunCursor implements StateSource {
                 index = null;
                 return;
             }
-            index = run.index(group, true);
+            index = indexOf(group, true);
             enter(index.blockOf(wanted));
         }
         while (key.compare(wanted) < 0) {
@@ -81,7 +82,7 @@ final class RunCursor implements StateSource {
         } else if (blockInGroup + 1 < index.blocks()) {
             enter(blockInGroup + 1);
         } else if (++group < run.groups()) {
-            index = run.index(group, false);
+            index = indexOf(group, false);
             enter(0);
         } else {
             index = null;
@@ -92,7 +93,12 @@ final class RunCursor implements StateSource {
         return true;
     }
 
-    /** Moves to the first entry of a block in the current group. */
+    private GroupIndex indexOf(int number, boolean keep) throws IOException {
+GroupIndex found = mayBlock ? run.index(number, keep) : run.cached(number);
+if (found == null) { throw new WouldBlockException(); }
+return found; }
+
+/** Moves to the first entry of a block in the current group. */
     private void enter(int number) throws IOException {
         long start = index.start(number);
         int length = (int) (index.end(number) - start);
@@ -100,7 +106,8 @@ final class RunCursor implements StateSource {
             fill(start, length);
         }
         int from = (int) (start - windowStart);
-        run.check(window, from, length, start);
+        if (mayBlock) { run.check(window, from, length, start); } else if (!run.isIntact(window, from, length, start)) { throw new WouldBlockException(); // Reporting the corruption deletes the file.
+}
         blockInGroup = number;
         block.wrap(window, from, length - RunFormat.CRC_BYTES);
         key.set(0, 0, 0, 0);
@@ -117,7 +124,7 @@ final class RunCursor implements StateSource {
         }
         windowStart = start;
         windowEnd = start;
-        run.read(window, length, start);
+        if (mayBlock) { run.read(window, length, start); } else if (!run.cachedPages().tryRead(window, length, start)) { throw new WouldBlockException(); }
         windowEnd = start + length;
     }
 

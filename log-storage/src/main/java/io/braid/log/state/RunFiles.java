@@ -1,5 +1,7 @@
 package io.braid.log.state;
 
+import io.braid.log.disk.CachedPages;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -25,7 +28,7 @@ public final class RunFiles implements RunStore {
     private final Path directory;
     private final String prefix;
     private final RandomGenerator random;
-    private final BiConsumer<Path, String> onCorrupt;
+    private final BiConsumer<Path, String> onCorrupt; private final Optional<DiskDriver> driver;
 
     /**
      * Creates a store.
@@ -33,11 +36,15 @@ public final class RunFiles implements RunStore {
      * @param onCorrupt receives each corrupt file and the reason, on the thread that read it
      */
     public RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt) {
-        this.directory = directory;
+        this(directory, prefix, random, onCorrupt, Optional.empty()); }
+
+private RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt, Optional<DiskDriver> driver) { this.directory = directory;
         this.prefix = prefix;
         this.random = random;
-        this.onCorrupt = onCorrupt;
-    }
+        this.onCorrupt = onCorrupt; this.driver = driver; }
+
+/** Returns an equal store that supports {@link #openCached}. */
+public RunFiles withCachedReads(DiskDriver disk) { return new RunFiles(directory, prefix, random, onCorrupt, Optional.of(disk)); }
 
     public Path file(long id) {
         return directory.resolve(prefix + HexFormat.of().toHexDigits(id));
@@ -64,6 +71,8 @@ public final class RunFiles implements RunStore {
     public RangeReader open(long id) throws IOException {
         return SegmentStore.LOCAL.open(file(id));
     }
+
+@Override public CachedPages openCached(long id) throws IOException { return driver.isEmpty() ? CachedPages.NONE : driver.get().openCached(file(id)); }
 
     @Override
     public CorruptStateException onCorrupt(long id, String reason) {

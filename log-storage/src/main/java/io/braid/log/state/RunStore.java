@@ -1,5 +1,6 @@
 package io.braid.log.state;
 
+import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.RangeReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +18,9 @@ public interface RunStore {
 
     /** Opens a run. The reader remains usable after the run is deleted. */
     RangeReader open(long id) throws IOException;
+
+/** Like {@link #open}, for {@link StateRuns#nonBlockingLookups}. */
+default CachedPages openCached(long id) throws IOException { return CachedPages.NONE; }
 
     /** Reports that a run is corrupt, and returns the exception for the caller to throw. */
     CorruptStateException onCorrupt(long id, String reason);

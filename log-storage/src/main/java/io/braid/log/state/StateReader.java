@@ -15,10 +15,10 @@ public final class StateReader implements AutoCloseable {
     private final StateKey prefix = new StateKey();
     private boolean closed;
 
-    StateReader(StateRuns runs, int maxReadAhead) {
+    StateReader(StateRuns runs, int maxReadAhead, boolean mayBlock) {
         this.runs = runs;
         this.cursors = new RunCursor[runs.size()];
-        Arrays.setAll(cursors, i -> new RunCursor(runs.get(i), maxReadAhead));
+        Arrays.setAll(cursors, i -> new RunCursor(runs.get(i), maxReadAhead, mayBlock));
     }
 
     /** Returns the value of a key, or null. The value is valid until the next call. Ends any scan. */

@@ -1,5 +1,6 @@
 package io.braid.log.state;
 
+import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class StateRun {
     private final long deletedEntries;
     private final long[] groups;
     private final AtomicReferenceArray<GroupIndex> indexes;
-    private volatile RangeReader file;
+    private final CachedPages cachedPages; private volatile RangeReader file;
 
     private StateRun(RunStore store, long id, GroupIndexCache cache, RangeReader file) throws IOException {
         this.store = store;
@@ -47,7 +48,7 @@ final class StateRun {
         this.deletedEntries = footer.getLong();
         this.groups = new long[directory.remaining()];
         directory.get(groups);
-        this.indexes = new AtomicReferenceArray<>(groups());
+        this.indexes = new AtomicReferenceArray<>(groups()); this.cachedPages = store.openCached(id);
     }
 
     /** Opens a run with one reference, which the caller must release. */
@@ -101,7 +102,8 @@ final class StateRun {
         return index == null || index.mayContain(hash);
     }
 
-    private GroupIndex cached(int group) {
+    /** Returns the index of a group, or null if it is not cached. */
+GroupIndex cached(int group) {
         GroupIndex index = indexes.get(group);
         if (index != null && !index.used) {
             index.used = true;
@@ -142,13 +144,17 @@ final class StateRun {
 
     /** Verifies bytes that were read from a position and end with their CRC. */
     void check(byte[] bytes, int from, int length, long position) throws CorruptStateException {
-        int covered = length - RunFormat.CRC_BYTES;
-        if (ByteBuffer.wrap(bytes).getInt(from + covered) != RunFormat.crc(id, position, bytes, from, covered)) {
+        if (!isIntact(bytes, from, length, position)) {
             throw store.onCorrupt(id, "has a checksum mismatch at position " + position);
         }
     }
 
-    void read(byte[] into, int length, long position) throws IOException {
+    boolean isIntact(byte[] bytes, int from, int length, long position) { int covered = length - RunFormat.CRC_BYTES;
+return ByteBuffer.wrap(bytes).getInt(from + covered) == RunFormat.crc(id, position, bytes, from, covered); }
+
+CachedPages cachedPages() { return cachedPages; }
+
+void read(byte[] into, int length, long position) throws IOException {
         RangeReader used = file;
         boolean complete;
         try {
@@ -188,7 +194,7 @@ final class StateRun {
         }
     }
 
-    private synchronized void close() {
+    private synchronized void close() { cachedPages.close();
         try {
             file.close();
         } catch (IOException e) {

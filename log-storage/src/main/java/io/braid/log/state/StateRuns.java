@@ -66,7 +66,7 @@ public final class StateRuns {
     }
 
     private static void verify(StateRun run) throws IOException {
-        RunCursor cursor = new RunCursor(run, SCAN_READ_AHEAD);
+        RunCursor cursor = new RunCursor(run, SCAN_READ_AHEAD, true);
         cursor.seek(new StateKey());
         while (cursor.next()) {}
     }
@@ -117,16 +117,19 @@ public final class StateRuns {
      */
     public StateReader reader() throws SegmentDeletedException {
         retain();
-        return new StateReader(this, SCAN_READ_AHEAD);
+        return new StateReader(this, SCAN_READ_AHEAD, true);
     }
 
     /** Like {@link #reader}, with small buffers, for scattered lookups. */
     public StateReader lookups() throws SegmentDeletedException {
         retain();
-        return new StateReader(this, LOOKUP_READ_AHEAD);
+        return new StateReader(this, LOOKUP_READ_AHEAD, true);
     }
 
-    private void retain() throws SegmentDeletedException {
+    /** Like {@link #lookups}, but a lookup throws an {@link IOException} unless memory and the page cache suffice. */
+public StateReader nonBlockingLookups() throws SegmentDeletedException { retain(); return new StateReader(this, LOOKUP_READ_AHEAD, false); }
+
+private void retain() throws SegmentDeletedException {
         for (int i = 0; i < runs.size(); i++) {
             if (!runs.get(i).tryRetain()) {
                 runs.subList(0, i).forEach(StateRun::release);

@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DocumentQueue;
 import io.braid.log.files.Preallocation;
@@ -11,6 +12,9 @@ import net.openhft.posix.PosixAPI;
 /** The driver for the operating system's files. Stateless. */
 public final class NativeDriver implements DiskDriver {
     private static final int O_RDWR = 2;
+
+/** A smaller file is not worth a second descriptor. */
+private static final int MIN_CACHED_BYTES = 64 << 10;
 
     @Override
     public long usableSpace(Path file) {
@@ -27,7 +31,9 @@ public final class NativeDriver implements DiskDriver {
         return new ChronicleDocuments(directory, firstSegment);
     }
 
-    /** The required functions of the C library. */
+    @Override public CachedPages openCached(Path file) { return file.toFile().length() < MIN_CACHED_BYTES ? CachedPages.NONE : NativeCachedPages.open(file); }
+
+/** The required functions of the C library. */
     public interface LibC {
         int fallocate(int fd, int mode, long offset, long length);
     }

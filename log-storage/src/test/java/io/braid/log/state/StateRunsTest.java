@@ -3,6 +3,8 @@ package io.braid.log.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.log.disk.CachedPages;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -183,7 +186,38 @@ class StateRunsTest {
         runs.release();
     }
 
-    @Test
+    @Test void nonBlockingLookupFailsUnlessItsIndexAndAnIntactBlockAreCached() throws IOException {
+AtomicReference<CachedPages> pages = new AtomicReference<>();
+List<Long> ids = with(StateRuns.NONE, range(0, 50_000)).ids();
+CachedPages all = (into, length, position) -> { System.arraycopy(store.bytes(ids.get(0)), (int) position, into, 0, length); return true; };
+StateRuns runs = StateRuns.open(new PagedStore(store, pages), ids, budget);
+StateKey key = new StateKey().set(1, 1, 1, 0);
+
+pages.set(all);
+try (StateReader inline = runs.nonBlockingLookups(); StateReader blocking = runs.lookups()) {
+assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
+byte[] expected = blocking.get(key).toArray();
+pages.set(CachedPages.NONE);
+assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
+pages.set(all);
+assertThat(inline.get(key).toArray()).isEqualTo(expected);
+}
+store.bytes(ids.get(0))[10] ^= 1;
+try (StateReader inline = runs.nonBlockingLookups()) { assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class); }
+}
+
+/** A store whose page cache the test controls. */
+private record PagedStore(RunStore files, AtomicReference<CachedPages> pages) implements RunStore {
+@Override public long create(Contents contents) throws IOException { return files.create(contents); }
+
+@Override public RangeReader open(long id) throws IOException { return files.open(id); }
+
+@Override public CachedPages openCached(long id) { return (into, length, position) -> pages.get().tryRead(into, length, position); }
+
+@Override public CorruptStateException onCorrupt(long id, String reason) { return files.onCorrupt(id, reason); }
+}
+
+@Test
     void everyFlippedByteIsDetected() throws IOException {
         List<Long> ids = with(StateRuns.NONE, range(0, 200)).ids();
         byte[] bytes = store.bytes(ids.get(0));

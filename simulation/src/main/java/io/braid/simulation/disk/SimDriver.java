@@ -1,8 +1,10 @@
 package io.braid.simulation.disk;
 
+import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DocumentQueue;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -30,4 +32,11 @@ public final class SimDriver implements DiskDriver {
     public DocumentQueue openQueue(Path directory, int firstSegment) {
         return new SimDocuments(directory);
     }
+
+/** Treats half of all ranges as cached. */
+@Override public CachedPages openCached(Path path) throws IOException {
+SimFile file = ((SimPath) path).files().provider().file(path);
+int salt = path.getFileName().toString().hashCode();
+return (into, length, position) -> (salt + position) % 2 == 0 && file.read(ByteBuffer.wrap(into, 0, length), position) == length;
+}
 }

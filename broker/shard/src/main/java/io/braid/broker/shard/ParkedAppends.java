@@ -78,7 +78,7 @@ final class ParkedAppends {
                         append.producerId());
             }
         }
-        if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {
+        rows.tryLoad(); if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {
             release.accept(task, nowMs);
             return;
         }

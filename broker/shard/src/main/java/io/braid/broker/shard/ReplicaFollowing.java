@@ -92,7 +92,7 @@ final class ReplicaFollowing {
                 next.accept(position());
                 return;
             }
-            RunRows.addTo(rows, entries.buffer());
+            RunRows.addTo(rows, entries.buffer()); rows.tryLoad();
         }
         loading.add(new Received(response.with(entries), deferred, next), rows, nowMs);
     }

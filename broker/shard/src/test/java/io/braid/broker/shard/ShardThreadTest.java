@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -134,7 +135,15 @@ class ShardThreadTest {
         assertThat(order).containsExactly("1 inline", "2 inline", "3", "4", "5");
     }
 
-    private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
+    @Test void handoffsOfAnInlineWriteShareOneTaskAfterIt() {
+List<Runnable> tasks = new ArrayList<>(); List<Integer> ran = new ArrayList<>(); Executor executor = tasks::add;
+thread.start();
+try { writeWhenIdle(thread, nowMs -> { thread.handOff(executor, () -> ran.add(1)); thread.handOff(executor, () -> ran.add(2)); ran.add(tasks.size()); return true; }); } finally { thread.stop(); }
+
+assertThat(tasks).hasSize(1); tasks.get(0).run(); assertThat(ran).containsExactly(0, 1, 2);
+}
+
+private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(60))
