@@ -71,7 +71,8 @@ final class Checkpoints {
     Checkpoints(LogContext context, GroupFlusher flusher, FilePins pins, LogState log) {
         this.context = context;
         this.files = context.files();
-        this.runFiles = files.runs(this::onCorrupt).withCachedReads(context.directory().driver());
+        this.runFiles =
+                files.runs(this::onCorrupt).withCachedReads(context.directory().driver());
         this.flusher = flusher;
         this.pins = pins;
         this.log = log;

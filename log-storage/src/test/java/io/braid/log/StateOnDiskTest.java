@@ -191,15 +191,25 @@ class StateOnDiskTest {
     }
 
     /** The file system decides which rows can be loaded without waiting. */
-@Test void rowsThatAreLoadedWithoutWaitingEqualPrefetchedOnes() {
-try (LogFixture log = open(LogFormats.newest())) { fill(log, 0, PARTITIONS); log.reopen();
-for (int partition = 0; partition < PARTITIONS; partition += 7) {
-RowPrefetch prefetch = log.log.prefetch(); prefetch.add(LogFixture.TOPIC, 1, partition, 0);
-prefetch.tryLoad(); prefetch.read(); prefetch.install();
-assertThat(log.log.prefetch().add(LogFixture.TOPIC, 1, partition, 0)).isFalse(); }
-assertFilled(log, 1); } }
+    @Test
+    void rowsThatAreLoadedWithoutWaitingEqualPrefetchedOnes() {
+        try (LogFixture log = open(LogFormats.newest())) {
+            fill(log, 0, PARTITIONS);
+            log.reopen();
+            for (int partition = 0; partition < PARTITIONS; partition += 7) {
+                RowPrefetch prefetch = log.log.prefetch();
+                prefetch.add(LogFixture.TOPIC, 1, partition, 0);
+                prefetch.tryLoad();
+                prefetch.read();
+                prefetch.install();
+                assertThat(log.log.prefetch().add(LogFixture.TOPIC, 1, partition, 0))
+                        .isFalse();
+            }
+            assertFilled(log, 1);
+        }
+    }
 
-@Test
+    @Test
     void aPrefetchThatIsOvertakenByAFlushInstallsNothing() {
         try (LogFixture log = open(LogFormats.newest())) {
             fill(log, 0, PARTITIONS);

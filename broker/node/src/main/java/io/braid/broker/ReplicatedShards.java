@@ -56,7 +56,10 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
         replication.apply(response, position);
     }
 
-@Override public void applyInline(FetchResult response, Consumer<FollowerPosition> position) { replication.applyInline(response, position); }
+    @Override
+    public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
+        replication.applyInline(response, position);
+    }
 
     @Override
     public void snapshot(int shardId, boolean forMove, SnapshotSource.SnapshotCallback found) {

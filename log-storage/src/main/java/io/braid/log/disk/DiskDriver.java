@@ -14,6 +14,6 @@ public interface DiskDriver {
     /** Opens a queue in a directory that has no segment files. */
     DocumentQueue openQueue(Path directory, int firstSegment) throws IOException;
 
-/** Opens a file for reads that never wait, or returns {@link CachedPages#NONE}. The file may be deleted afterward. */
-CachedPages openCached(Path file) throws IOException;
+    /** Opens a file for reads that never wait, or returns {@link CachedPages#NONE}. The file may be deleted afterward. */
+    CachedPages openCached(Path file) throws IOException;
 }

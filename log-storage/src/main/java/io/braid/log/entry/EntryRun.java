@@ -40,10 +40,16 @@ public record EntryRun(long firstLsn, long endLsn, FetchedRecords entries) {
         entries.release();
     }
 
-    boolean isContiguous() { return entries.parts().size() == 1 && entries.parts().get(0) instanceof FetchedRecords.Bytes bytes && bytes.buffer().nioBufferCount() == 1 && !buffer().isReadOnly(); }
+    boolean isContiguous() {
+        return entries.parts().size() == 1
+                && entries.parts().get(0) instanceof FetchedRecords.Bytes bytes
+                && bytes.buffer().nioBufferCount() == 1
+                && !buffer().isReadOnly();
+    }
 
-/** Returns this run if it is in one writable buffer. Otherwise returns such a copy, and releases this run. */
-public EntryRun contiguous() throws IOException { return isContiguous()
+    /** Returns this run if it is in one writable buffer. Otherwise returns such a copy, and releases this run. */
+    public EntryRun contiguous() throws IOException {
+        return isContiguous()
                 ? this
                 : new EntryRun(
                         firstLsn,

@@ -28,20 +28,30 @@ public final class RunRows {
     }
 
     /** Returns the number of batches, or -1 if the run has other entries, is malformed or is not in one buffer. */
-public static int countIfOnlyBatches(EntryRun run) {
-if (run.isEmpty()) { return 0; }
-if (!run.isContiguous()) { return -1; }
-ByteBuffer bytes = run.buffer().slice();
-RunWalk walk = new RunWalk();
-walk.start(bytes);
-try {
-int batches = 0;
-for (; walk.next(); batches++) { if (!EntryHeader.isBatch(bytes, walk.header())) { return -1; } }
-return batches;
-} catch (CorruptRunException e) { return -1; }
-}
+    public static int countIfOnlyBatches(EntryRun run) {
+        if (run.isEmpty()) {
+            return 0;
+        }
+        if (!run.isContiguous()) {
+            return -1;
+        }
+        ByteBuffer bytes = run.buffer().slice();
+        RunWalk walk = new RunWalk();
+        walk.start(bytes);
+        try {
+            int batches = 0;
+            for (; walk.next(); batches++) {
+                if (!EntryHeader.isBatch(bytes, walk.header())) {
+                    return -1;
+                }
+            }
+            return batches;
+        } catch (CorruptRunException e) {
+            return -1;
+        }
+    }
 
-private static void addPartition(RowPrefetch rows, ByteBuffer bytes, int header) {
+    private static void addPartition(RowPrefetch rows, ByteBuffer bytes, int header) {
         rows.add(
                 EntryHeader.topicIdMsb(bytes, header),
                 EntryHeader.topicIdLsb(bytes, header),

@@ -202,9 +202,14 @@ public final class EntryReader {
                 buffer.setIntLE(0, (int) (documentEnd - position));
             }
             ByteBuffer target = buffer.internalNioBuffer(frame, length);
-if (length < COPY_BELOW_BYTES && !segment.mayBeCold(position) && file.mapping().covers(position, length)) {
-// Saves a system call for each shard and follower.
-file.mapping().copy(position, target, target.position(), length); } else { file.readFully(target, position); }
+            if (length < COPY_BELOW_BYTES
+                    && !segment.mayBeCold(position)
+                    && file.mapping().covers(position, length)) {
+                // Saves a system call for each shard and follower.
+                file.mapping().copy(position, target, target.position(), length);
+            } else {
+                file.readFully(target, position);
+            }
             buffer.writerIndex(frame + length);
             done = true;
             return buffer;

@@ -8,7 +8,8 @@ import java.io.IOException;
  */
 final class RunCursor implements StateSource {
     private final StateRun run;
-    private final int maxReadAhead; private final boolean mayBlock;
+    private final int maxReadAhead;
+    private final boolean mayBlock;
     private final StateKey key = new StateKey();
     private final StateKey target = new StateKey();
     private final StateValue block = new StateValue();
@@ -33,9 +34,10 @@ final class RunCursor implements StateSource {
     private boolean unread;
 
     /** @param mayBlock false to throw {@link WouldBlockException} instead of waiting for the disk */
-RunCursor(StateRun run, int maxReadAhead, boolean mayBlock) {
+    RunCursor(StateRun run, int maxReadAhead, boolean mayBlock) {
         this.run = run;
-        this.maxReadAhead = maxReadAhead; this.mayBlock = mayBlock;
+        this.maxReadAhead = maxReadAhead;
+        this.mayBlock = mayBlock;
     }
 
     /** Moves to the entry with this key, and returns whether it exists. */
@@ -94,11 +96,14 @@ RunCursor(StateRun run, int maxReadAhead, boolean mayBlock) {
     }
 
     private GroupIndex indexOf(int number, boolean keep) throws IOException {
-GroupIndex found = mayBlock ? run.index(number, keep) : run.cached(number);
-if (found == null) { throw new WouldBlockException(); }
-return found; }
+        GroupIndex found = mayBlock ? run.index(number, keep) : run.cached(number);
+        if (found == null) {
+            throw new WouldBlockException();
+        }
+        return found;
+    }
 
-/** Moves to the first entry of a block in the current group. */
+    /** Moves to the first entry of a block in the current group. */
     private void enter(int number) throws IOException {
         long start = index.start(number);
         int length = (int) (index.end(number) - start);
@@ -106,8 +111,11 @@ return found; }
             fill(start, length);
         }
         int from = (int) (start - windowStart);
-        if (mayBlock) { run.check(window, from, length, start); } else if (!run.isIntact(window, from, length, start)) { throw new WouldBlockException(); // Reporting the corruption deletes the file.
-}
+        if (mayBlock) {
+            run.check(window, from, length, start);
+        } else if (!run.isIntact(window, from, length, start)) {
+            throw new WouldBlockException(); // Reporting the corruption deletes the file.
+        }
         blockInGroup = number;
         block.wrap(window, from, length - RunFormat.CRC_BYTES);
         key.set(0, 0, 0, 0);
@@ -124,7 +132,11 @@ return found; }
         }
         windowStart = start;
         windowEnd = start;
-        if (mayBlock) { run.read(window, length, start); } else if (!run.cachedPages().tryRead(window, length, start)) { throw new WouldBlockException(); }
+        if (mayBlock) {
+            run.read(window, length, start);
+        } else if (!run.cachedPages().tryRead(window, length, start)) {
+            throw new WouldBlockException();
+        }
         windowEnd = start + length;
     }
 

@@ -28,7 +28,8 @@ public final class RunFiles implements RunStore {
     private final Path directory;
     private final String prefix;
     private final RandomGenerator random;
-    private final BiConsumer<Path, String> onCorrupt; private final Optional<DiskDriver> driver;
+    private final BiConsumer<Path, String> onCorrupt;
+    private final Optional<DiskDriver> driver;
 
     /**
      * Creates a store.
@@ -36,15 +37,26 @@ public final class RunFiles implements RunStore {
      * @param onCorrupt receives each corrupt file and the reason, on the thread that read it
      */
     public RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt) {
-        this(directory, prefix, random, onCorrupt, Optional.empty()); }
+        this(directory, prefix, random, onCorrupt, Optional.empty());
+    }
 
-private RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt, Optional<DiskDriver> driver) { this.directory = directory;
+    private RunFiles(
+            Path directory,
+            String prefix,
+            RandomGenerator random,
+            BiConsumer<Path, String> onCorrupt,
+            Optional<DiskDriver> driver) {
+        this.directory = directory;
         this.prefix = prefix;
         this.random = random;
-        this.onCorrupt = onCorrupt; this.driver = driver; }
+        this.onCorrupt = onCorrupt;
+        this.driver = driver;
+    }
 
-/** Returns an equal store that supports {@link #openCached}. */
-public RunFiles withCachedReads(DiskDriver disk) { return new RunFiles(directory, prefix, random, onCorrupt, Optional.of(disk)); }
+    /** Returns an equal store that supports {@link #openCached}. */
+    public RunFiles withCachedReads(DiskDriver disk) {
+        return new RunFiles(directory, prefix, random, onCorrupt, Optional.of(disk));
+    }
 
     public Path file(long id) {
         return directory.resolve(prefix + HexFormat.of().toHexDigits(id));
@@ -72,7 +84,10 @@ public RunFiles withCachedReads(DiskDriver disk) { return new RunFiles(directory
         return SegmentStore.LOCAL.open(file(id));
     }
 
-@Override public CachedPages openCached(long id) throws IOException { return driver.isEmpty() ? CachedPages.NONE : driver.get().openCached(file(id)); }
+    @Override
+    public CachedPages openCached(long id) throws IOException {
+        return driver.isEmpty() ? CachedPages.NONE : driver.get().openCached(file(id));
+    }
 
     @Override
     public CorruptStateException onCorrupt(long id, String reason) {

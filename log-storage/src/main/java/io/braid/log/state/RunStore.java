@@ -19,8 +19,10 @@ public interface RunStore {
     /** Opens a run. The reader remains usable after the run is deleted. */
     RangeReader open(long id) throws IOException;
 
-/** Like {@link #open}, for {@link StateRuns#nonBlockingLookups}. */
-default CachedPages openCached(long id) throws IOException { return CachedPages.NONE; }
+    /** Like {@link #open}, for {@link StateRuns#nonBlockingLookups}. */
+    default CachedPages openCached(long id) throws IOException {
+        return CachedPages.NONE;
+    }
 
     /** Reports that a run is corrupt, and returns the exception for the caller to throw. */
     CorruptStateException onCorrupt(long id, String reason);

@@ -29,7 +29,8 @@ final class StateRun {
     private final long deletedEntries;
     private final long[] groups;
     private final AtomicReferenceArray<GroupIndex> indexes;
-    private final CachedPages cachedPages; private volatile RangeReader file;
+    private final CachedPages cachedPages;
+    private volatile RangeReader file;
 
     private StateRun(RunStore store, long id, GroupIndexCache cache, RangeReader file) throws IOException {
         this.store = store;
@@ -48,7 +49,8 @@ final class StateRun {
         this.deletedEntries = footer.getLong();
         this.groups = new long[directory.remaining()];
         directory.get(groups);
-        this.indexes = new AtomicReferenceArray<>(groups()); this.cachedPages = store.openCached(id);
+        this.indexes = new AtomicReferenceArray<>(groups());
+        this.cachedPages = store.openCached(id);
     }
 
     /** Opens a run with one reference, which the caller must release. */
@@ -103,7 +105,7 @@ final class StateRun {
     }
 
     /** Returns the index of a group, or null if it is not cached. */
-GroupIndex cached(int group) {
+    GroupIndex cached(int group) {
         GroupIndex index = indexes.get(group);
         if (index != null && !index.used) {
             index.used = true;
@@ -149,12 +151,16 @@ GroupIndex cached(int group) {
         }
     }
 
-    boolean isIntact(byte[] bytes, int from, int length, long position) { int covered = length - RunFormat.CRC_BYTES;
-return ByteBuffer.wrap(bytes).getInt(from + covered) == RunFormat.crc(id, position, bytes, from, covered); }
+    boolean isIntact(byte[] bytes, int from, int length, long position) {
+        int covered = length - RunFormat.CRC_BYTES;
+        return ByteBuffer.wrap(bytes).getInt(from + covered) == RunFormat.crc(id, position, bytes, from, covered);
+    }
 
-CachedPages cachedPages() { return cachedPages; }
+    CachedPages cachedPages() {
+        return cachedPages;
+    }
 
-void read(byte[] into, int length, long position) throws IOException {
+    void read(byte[] into, int length, long position) throws IOException {
         RangeReader used = file;
         boolean complete;
         try {
@@ -194,7 +200,8 @@ void read(byte[] into, int length, long position) throws IOException {
         }
     }
 
-    private synchronized void close() { cachedPages.close();
+    private synchronized void close() {
+        cachedPages.close();
         try {
             file.close();
         } catch (IOException e) {

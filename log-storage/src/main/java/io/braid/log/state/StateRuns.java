@@ -127,9 +127,12 @@ public final class StateRuns {
     }
 
     /** Like {@link #lookups}, but a lookup throws an {@link IOException} unless memory and the page cache suffice. */
-public StateReader nonBlockingLookups() throws SegmentDeletedException { retain(); return new StateReader(this, LOOKUP_READ_AHEAD, false); }
+    public StateReader nonBlockingLookups() throws SegmentDeletedException {
+        retain();
+        return new StateReader(this, LOOKUP_READ_AHEAD, false);
+    }
 
-private void retain() throws SegmentDeletedException {
+    private void retain() throws SegmentDeletedException {
         for (int i = 0; i < runs.size(); i++) {
             if (!runs.get(i).tryRetain()) {
                 runs.subList(0, i).forEach(StateRun::release);

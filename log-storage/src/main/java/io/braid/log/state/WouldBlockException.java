@@ -4,7 +4,10 @@ import java.io.IOException;
 
 /** Ends a lookup that must not wait for the disk. A normal reader can repeat it. */
 final class WouldBlockException extends IOException {
-private static final long serialVersionUID = 1;
+    private static final long serialVersionUID = 1;
 
-@Override public synchronized Throwable fillInStackTrace() { return this; }
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
 }

@@ -32,7 +32,8 @@ final class RowLoader {
     /** A copy of {@link #stored} for other threads, or null if it is outdated. */
     private StoredState published;
 
-    private StateReader reader; private StateReader nonBlockingReader;
+    private StateReader reader;
+    private StateReader nonBlockingReader;
     private int loaded;
     private boolean failed;
 
@@ -67,7 +68,11 @@ final class RowLoader {
         if (reader != null) {
             reader.close();
             reader = null;
-        } if (nonBlockingReader != null) { nonBlockingReader.close(); nonBlockingReader = null; }
+        }
+        if (nonBlockingReader != null) {
+            nonBlockingReader.close();
+            nonBlockingReader = null;
+        }
     }
 
     private void onChanged() {
@@ -107,9 +112,14 @@ final class RowLoader {
         return reader;
     }
 
-    StateReader nonBlockingReader() throws IOException { if (nonBlockingReader == null) { nonBlockingReader = stored.runs().nonBlockingLookups(); } return nonBlockingReader; }
+    StateReader nonBlockingReader() throws IOException {
+        if (nonBlockingReader == null) {
+            nonBlockingReader = stored.runs().nonBlockingLookups();
+        }
+        return nonBlockingReader;
+    }
 
-private UncheckedIOException fail(IOException cause) {
+    private UncheckedIOException fail(IOException cause) {
         failed = true;
         return new UncheckedIOException(cause);
     }

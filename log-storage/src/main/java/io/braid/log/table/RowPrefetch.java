@@ -17,8 +17,8 @@ public final class RowPrefetch {
     /** Passed instead of a producer id to request only the partition. */
     public static final long NO_PRODUCER = -1;
 
-/** More rows than this are worth waking a reader thread. */
-private static final int MAX_INLINE_ROWS = 128;
+    /** More rows than this are worth waking a reader thread. */
+    private static final int MAX_INLINE_ROWS = 128;
 
     private final LogTables tables;
     private final RowLoader loader;
@@ -87,7 +87,7 @@ private static final int MAX_INLINE_ROWS = 128;
             return;
         }
         wanted.sort((one, other) -> one.key.compare(other.key));
-        
+
         try (StateReader reader = stored.runs().lookups()) {
             readRows(reader);
             for (Uuid topic : topics) {
@@ -102,19 +102,36 @@ private static final int MAX_INLINE_ROWS = 128;
      * Reads and installs a few rows if they are all in the page cache, which leaves this request empty. Shard thread,
      * directly after {@link #add}; never waits for the disk.
      */
-public void tryLoad() {
-if (wanted.isEmpty() || wanted.size() > MAX_INLINE_ROWS || tables.isClosed()) { return; }
-try { readRows(loader.nonBlockingReader()); } catch (IOException e) { return; // A reader thread reads the rest.
-}
-install(); wanted.clear();
-}
+    public void tryLoad() {
+        if (wanted.isEmpty() || wanted.size() > MAX_INLINE_ROWS || tables.isClosed()) {
+            return;
+        }
+        try {
+            readRows(loader.nonBlockingReader());
+        } catch (IOException e) {
+            return; // A reader thread reads the rest.
+        }
+        install();
+        wanted.clear();
+    }
 
-private void readRows(StateReader reader) throws IOException {
-StateKey key = new StateKey();
-for (Wanted one : wanted) { if (one.read) { continue; }
-one.partition = one.partitionIsCached ? null : stored.partition(reader, one.key); if (one.producerId >= 0) { int partition = StateEntries.partition(one.key); StateEntries.producerKey(key, one.key.part(0), one.key.part(1), partition, one.producerId); one.producer = stored.producer(reader, key); } one.read = true; } }
+    private void readRows(StateReader reader) throws IOException {
+        StateKey key = new StateKey();
+        for (Wanted one : wanted) {
+            if (one.read) {
+                continue;
+            }
+            one.partition = one.partitionIsCached ? null : stored.partition(reader, one.key);
+            if (one.producerId >= 0) {
+                int partition = StateEntries.partition(one.key);
+                StateEntries.producerKey(key, one.key.part(0), one.key.part(1), partition, one.producerId);
+                one.producer = stored.producer(reader, key);
+            }
+            one.read = true;
+        }
+    }
 
-private void readUntilRecords(StateReader reader, long idMsb, long idLsb) throws IOException {
+    private void readUntilRecords(StateReader reader, long idMsb, long idLsb) throws IOException {
         StateSource source = reader.scan(StateEntries.partitionKey(new StateKey(), idMsb, idLsb, 0));
         while (source.next() && StateEntries.isOfTopic(source.key(), idMsb, idLsb)) {
             if (source.value() != null && !StateEntries.isProducer(source.key())) {

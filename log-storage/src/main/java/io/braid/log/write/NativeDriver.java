@@ -5,16 +5,21 @@ import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DocumentQueue;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import jnr.ffi.LibraryLoader;
+import jnr.ffi.annotations.IgnoreError;
 import net.openhft.posix.PosixAPI;
+import org.agrona.BufferUtil;
 
 /** The driver for the operating system's files. Stateless. */
 public final class NativeDriver implements DiskDriver {
+    private static final int O_RDONLY = 0;
     private static final int O_RDWR = 2;
 
-/** A smaller file is not worth a second descriptor. */
-private static final int MIN_CACHED_BYTES = 64 << 10;
+    /** A smaller file is not worth a second descriptor. */
+    private static final int MIN_CACHED_BYTES = 64 << 10;
 
     @Override
     public long usableSpace(Path file) {
@@ -31,9 +36,12 @@ private static final int MIN_CACHED_BYTES = 64 << 10;
         return new ChronicleDocuments(directory, firstSegment);
     }
 
-    @Override public CachedPages openCached(Path file) { return file.toFile().length() < MIN_CACHED_BYTES ? CachedPages.NONE : NativeCachedPages.open(file); }
+    @Override
+    public CachedPages openCached(Path file) {
+        return file.toFile().length() < MIN_CACHED_BYTES ? CachedPages.NONE : NoWaitReads.open(file);
+    }
 
-/** The required functions of the C library. */
+    /** The required functions of the C library. */
     public interface LibC {
         int fallocate(int fd, int mode, long offset, long length);
     }
@@ -65,6 +73,68 @@ private static final int MIN_CACHED_BYTES = 64 << 10;
             } finally {
                 posix.close(fd);
             }
+        }
+    }
+
+    /** A function that older C libraries lack. */
+    public interface NewerLibC {
+        @IgnoreError
+        long preadv2(int fd, long iovec, int count, long offset, int flags);
+    }
+
+    /** Reads with Linux's {@code RWF_NOWAIT}. On a file system without that flag, every read fails. Thread-safe. */
+    private static final class NoWaitReads implements CachedPages {
+        private static final int RWF_NOWAIT = 8;
+        private static final int IOVEC_BYTES = 2 * Long.BYTES;
+        private static final int MAX_READ_BYTES = 4 << 10;
+
+        /** Null if the system lacks the call. */
+        private static final NewerLibC LIB_C = load();
+
+        /** An iovec, followed by the space that it describes. */
+        private static final ThreadLocal<ByteBuffer> BUFFERS = ThreadLocal.withInitial(
+                () -> ByteBuffer.allocateDirect(IOVEC_BYTES + MAX_READ_BYTES).order(ByteOrder.nativeOrder()));
+
+        private final int fd;
+
+        private NoWaitReads(int fd) {
+            this.fd = fd;
+        }
+
+        private static NewerLibC load() {
+            try {
+                NewerLibC loaded =
+                        LibraryLoader.create(NewerLibC.class).failImmediately().load("c");
+                loaded.preadv2(-1, 0, 0, 0, 0); // Throws if the function is missing.
+                return jnr.ffi.Runtime.getSystemRuntime().addressSize() == Long.BYTES ? loaded : null;
+            } catch (RuntimeException | LinkageError e) {
+                return null;
+            }
+        }
+
+        static CachedPages open(Path file) {
+            int fd = LIB_C == null ? -1 : PosixAPI.posix().open(file.toString(), O_RDONLY, 0);
+            return fd < 0 ? NONE : new NoWaitReads(fd);
+        }
+
+        @Override
+        public boolean tryRead(byte[] into, int length, long position) {
+            if (length > MAX_READ_BYTES) {
+                return false;
+            }
+            ByteBuffer buffer = BUFFERS.get();
+            long iovec = BufferUtil.address(buffer);
+            buffer.putLong(0, iovec + IOVEC_BYTES).putLong(Long.BYTES, length);
+            if (LIB_C.preadv2(fd, iovec, 1, position, RWF_NOWAIT) != length) {
+                return false;
+            }
+            buffer.get(IOVEC_BYTES, into, 0, length);
+            return true;
+        }
+
+        @Override
+        public void close() {
+            PosixAPI.posix().close(fd);
         }
     }
 }

@@ -186,38 +186,57 @@ class StateRunsTest {
         runs.release();
     }
 
-    @Test void nonBlockingLookupFailsUnlessItsIndexAndAnIntactBlockAreCached() throws IOException {
-AtomicReference<CachedPages> pages = new AtomicReference<>();
-List<Long> ids = with(StateRuns.NONE, range(0, 50_000)).ids();
-CachedPages all = (into, length, position) -> { System.arraycopy(store.bytes(ids.get(0)), (int) position, into, 0, length); return true; };
-StateRuns runs = StateRuns.open(new PagedStore(store, pages), ids, budget);
-StateKey key = new StateKey().set(1, 1, 1, 0);
+    @Test
+    void nonBlockingLookupFailsUnlessItsIndexAndAnIntactBlockAreCached() throws IOException {
+        AtomicReference<CachedPages> pages = new AtomicReference<>();
+        List<Long> ids = with(StateRuns.NONE, range(0, 50_000)).ids();
+        CachedPages all = (into, length, position) -> {
+            System.arraycopy(store.bytes(ids.get(0)), (int) position, into, 0, length);
+            return true;
+        };
+        StateRuns runs = StateRuns.open(new PagedStore(store, pages), ids, budget);
+        StateKey key = new StateKey().set(1, 1, 1, 0);
 
-pages.set(all);
-try (StateReader inline = runs.nonBlockingLookups(); StateReader blocking = runs.lookups()) {
-assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
-byte[] expected = blocking.get(key).toArray();
-pages.set(CachedPages.NONE);
-assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
-pages.set(all);
-assertThat(inline.get(key).toArray()).isEqualTo(expected);
-}
-store.bytes(ids.get(0))[10] ^= 1;
-try (StateReader inline = runs.nonBlockingLookups()) { assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class); }
-}
+        pages.set(all);
+        try (StateReader inline = runs.nonBlockingLookups();
+                StateReader blocking = runs.lookups()) {
+            assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
+            byte[] expected = blocking.get(key).toArray();
+            pages.set(CachedPages.NONE);
+            assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
+            pages.set(all);
+            assertThat(inline.get(key).toArray()).isEqualTo(expected);
+        }
+        store.bytes(ids.get(0))[10] ^= 1;
+        try (StateReader inline = runs.nonBlockingLookups()) {
+            assertThatThrownBy(() -> inline.get(key)).isInstanceOf(WouldBlockException.class);
+        }
+    }
 
-/** A store whose page cache the test controls. */
-private record PagedStore(RunStore files, AtomicReference<CachedPages> pages) implements RunStore {
-@Override public long create(Contents contents) throws IOException { return files.create(contents); }
+    /** A store whose page cache the test controls. */
+    private record PagedStore(RunStore files, AtomicReference<CachedPages> pages) implements RunStore {
+        @Override
+        public long create(Contents contents) throws IOException {
+            return files.create(contents);
+        }
 
-@Override public RangeReader open(long id) throws IOException { return files.open(id); }
+        @Override
+        public RangeReader open(long id) throws IOException {
+            return files.open(id);
+        }
 
-@Override public CachedPages openCached(long id) { return (into, length, position) -> pages.get().tryRead(into, length, position); }
+        @Override
+        public CachedPages openCached(long id) {
+            return (into, length, position) -> pages.get().tryRead(into, length, position);
+        }
 
-@Override public CorruptStateException onCorrupt(long id, String reason) { return files.onCorrupt(id, reason); }
-}
+        @Override
+        public CorruptStateException onCorrupt(long id, String reason) {
+            return files.onCorrupt(id, reason);
+        }
+    }
 
-@Test
+    @Test
     void everyFlippedByteIsDetected() throws IOException {
         List<Long> ids = with(StateRuns.NONE, range(0, 200)).ids();
         byte[] bytes = store.bytes(ids.get(0));

@@ -33,10 +33,12 @@ public final class SimDriver implements DiskDriver {
         return new SimDocuments(directory);
     }
 
-/** Treats half of all ranges as cached. */
-@Override public CachedPages openCached(Path path) throws IOException {
-SimFile file = ((SimPath) path).files().provider().file(path);
-int salt = path.getFileName().toString().hashCode();
-return (into, length, position) -> (salt + position) % 2 == 0 && file.read(ByteBuffer.wrap(into, 0, length), position) == length;
-}
+    /** Treats half of all ranges as cached. */
+    @Override
+    public CachedPages openCached(Path path) throws IOException {
+        SimFile file = ((SimPath) path).files().provider().file(path);
+        int salt = path.getFileName().toString().hashCode();
+        return (into, length, position) ->
+                (salt + position) % 2 == 0 && file.read(ByteBuffer.wrap(into, 0, length), position) == length;
+    }
 }

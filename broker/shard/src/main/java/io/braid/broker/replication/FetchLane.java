@@ -59,12 +59,18 @@ final class FetchLane {
     private static final long SLOW_SHARD_MS = 2;
 
     /** The size of the largest response that the event loop may append itself. */
-private static final int MAX_INLINE_BYTES = 64 << 10;
+    private static final int MAX_INLINE_BYTES = 64 << 10;
 
-/** The shards of one response, which are acknowledged together. */
-private static final class Applying { final boolean small; int left; boolean acked; ScheduledFuture<?> slowShardTimer;
+    /** The shards of one response, which are acknowledged together. */
+    private static final class Applying {
+        final boolean small;
+        int left;
+        boolean acked;
+        ScheduledFuture<?> slowShardTimer;
 
-Applying(boolean small) { this.small = small; }
+        Applying(boolean small) {
+            this.small = small;
+        }
     }
 
     /** The services that a lane needs from its owner. */
@@ -454,7 +460,13 @@ Applying(boolean small) { this.small = small; }
                 new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()));
         Consumer<FollowerPosition> next = position -> {
             frame.userDone();
-            loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying)); }; if (applying.small) { shards.applyInline(response, next); } else { shards.apply(response, next); }
+            loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));
+        };
+        if (applying.small) {
+            shards.applyInline(response, next);
+        } else {
+            shards.apply(response, next);
+        }
     }
 
     private void onApplied(
@@ -476,8 +488,13 @@ Applying(boolean small) { this.small = small; }
                 applying.acked = true;
             }
         }
-        if (--applying.left == 0) { if (applying.slowShardTimer != null) { applying.slowShardTimer.cancel(false); } scheduleSend(); } else if (applying.acked && applying.slowShardTimer == null) { applying.slowShardTimer =
-            loop.schedule(this::send, SLOW_SHARD_MS, TimeUnit.MILLISECONDS);
+        if (--applying.left == 0) {
+            if (applying.slowShardTimer != null) {
+                applying.slowShardTimer.cancel(false);
+            }
+            scheduleSend();
+        } else if (applying.acked && applying.slowShardTimer == null) {
+            applying.slowShardTimer = loop.schedule(this::send, SLOW_SHARD_MS, TimeUnit.MILLISECONDS);
         }
     }
 

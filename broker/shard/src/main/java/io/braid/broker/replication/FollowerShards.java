@@ -16,6 +16,8 @@ public interface FollowerShards {
      */
     void apply(FetchResult response, Consumer<FollowerPosition> position);
 
-/** Like {@link #apply} for a small response, which may be applied on the calling thread. */
-default void applyInline(FetchResult response, Consumer<FollowerPosition> position) { apply(response, position); }
+    /** Like {@link #apply} for a small response, which may be applied on the calling thread. */
+    default void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
+        apply(response, position);
+    }
 }

@@ -71,12 +71,12 @@ final class LeaderSession {
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private final ArrayDeque<ServedShard> ready = new ArrayDeque<>();
     private final ArrayDeque<ShardUpdate> pending = new ArrayDeque<>();
-    
-/** The shards with new commit LSNs, which any thread adds. */
-private final Queue<ServedShard> commits = new ConcurrentLinkedQueue<>();
 
-/** Whether {@link #commitTimer} is running or about to start, so that a commit need not wake the event loop. */
-private final AtomicBoolean awaitsCommits = new AtomicBoolean();
+    /** The shards with new commit LSNs, which any thread adds. */
+    private final Queue<ServedShard> commits = new ConcurrentLinkedQueue<>();
+
+    /** Whether {@link #commitTimer} is running or about to start, so that a commit need not wake the event loop. */
+    private final AtomicBoolean awaitsCommits = new AtomicBoolean();
 
     private int nextNumber;
     private long pendingBytes;
@@ -84,8 +84,9 @@ private final AtomicBoolean awaitsCommits = new AtomicBoolean();
     private boolean commitsDue;
     private boolean unacknowledged; // Whether the last entries sent are unacknowledged.
     private boolean ended;
-    private ScheduledFuture<?> timer; private ScheduledFuture<?> commitTimer;
-private ScheduledFuture<?> holdTimer; // Null unless a response is delayed.
+    private ScheduledFuture<?> timer;
+    private ScheduledFuture<?> commitTimer;
+    private ScheduledFuture<?> holdTimer; // Null unless a response is delayed.
 
     /** A request that waits for updates. */
     private record Parked(RequestContext context, int maxBytes, long deadlineNs) {}
@@ -132,8 +133,7 @@ private ScheduledFuture<?> holdTimer; // Null unless a response is delayed.
         }
         unacknowledged &= request.positions().isEmpty();
         for (Position position : request.positions()) {
-            ServedShard shard = served.computeIfAbsent(
-                    position.shardId(), id -> new ServedShard(id, this::onCommit));
+            ServedShard shard = served.computeIfAbsent(position.shardId(), id -> new ServedShard(id, this::onCommit));
             shard.update(position);
             enqueue(shard);
         }
@@ -168,9 +168,13 @@ private ScheduledFuture<?> holdTimer; // Null unless a response is delayed.
         served.clear();
         ready.clear();
         commits.clear();
-        cancel(timer); }
+        cancel(timer);
+    }
 
-private static void cancel(ScheduledFuture<?> scheduled) { if (scheduled != null) { scheduled.cancel(false); }
+    private static void cancel(ScheduledFuture<?> scheduled) {
+        if (scheduled != null) {
+            scheduled.cancel(false);
+        }
     }
 
     private void forget(int shardId) {
@@ -238,13 +242,20 @@ private static void cancel(ScheduledFuture<?> scheduled) { if (scheduled != null
     }
 
     /** Called on the thread that committed. */
-private void onCommit(ServedShard shard) { commits.add(shard);
-if (!awaitsCommits.getAndSet(true)) { loop.execute(this::restartCommitTimer); } }
+    private void onCommit(ServedShard shard) {
+        commits.add(shard);
+        if (!awaitsCommits.getAndSet(true)) {
+            loop.execute(this::restartCommitTimer);
+        }
+    }
 
-private void restartCommitTimer() { awaitsCommits.set(true); cancel(commitTimer);
-commitTimer = loop.schedule(this::onCommitsDue, COMMIT_NOTICE_DELAY_MS, TimeUnit.MILLISECONDS); }
+    private void restartCommitTimer() {
+        awaitsCommits.set(true);
+        cancel(commitTimer);
+        commitTimer = loop.schedule(this::onCommitsDue, COMMIT_NOTICE_DELAY_MS, TimeUnit.MILLISECONDS);
+    }
 
-private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
+    private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
         if (ended || shard.forgotten || shard.readId != look || !shard.reading) {
             response.entries().release();
             return;
@@ -282,7 +293,8 @@ private void onRead(ServedShard shard, int look, int bytes, FetchResult response
     }
 
     private void onCommitsDue() {
-        awaitsCommits.set(false); if (!ended && !commits.isEmpty()) {
+        awaitsCommits.set(false);
+        if (!ended && !commits.isEmpty()) {
             commitsDue = true;
             respond();
         }
@@ -304,8 +316,8 @@ private void onRead(ServedShard shard, int look, int bytes, FetchResult response
     }
 
     private void hold() {
-        if (holdTimer == null && !pending.isEmpty()) { holdTimer =
-            loop.schedule(
+        if (holdTimer == null && !pending.isEmpty()) {
+            holdTimer = loop.schedule(
                     () -> {
                         holdTimer = null;
                         if (!pending.isEmpty()) {
@@ -337,10 +349,15 @@ private void onRead(ServedShard shard, int look, int bytes, FetchResult response
             updates.add(pending.poll());
         }
         pendingBytes -= bytes;
-        if (bytes > 0) { unacknowledged = true; restartCommitTimer(); // The next entries usually carry the commit LSN of these.
-}
-if (pending.isEmpty()) { cancel(holdTimer); holdTimer = null; }
-for (ServedShard shard = commits.poll(); shard != null; shard = commits.poll()) {
+        if (bytes > 0) {
+            unacknowledged = true;
+            restartCommitTimer(); // The next entries usually carry the commit LSN of these.
+        }
+        if (pending.isEmpty()) {
+            cancel(holdTimer);
+            holdTimer = null;
+        }
+        for (ServedShard shard = commits.poll(); shard != null; shard = commits.poll()) {
             shard.takeCommit();
             if (shard.commitLsn > shard.sentCommitLsn && !shard.forgotten && !shard.stopped) {
                 shard.sentCommitLsn = shard.commitLsn;

@@ -42,8 +42,6 @@ final class ServedShard {
     /** Whether an error or a divergence was sent. Nothing more is sent until the follower resets its position. */
     boolean stopped;
 
-    
-
     /** Whether the last read returned over half its limit, so the follower is lagging and reads may go to disk. */
     boolean lagging;
 

@@ -61,9 +61,11 @@ final class Acknowledgements {
     }
 
     /** Returns whether a commit would only send responses, and not start further work such as an append. */
-boolean onlyResponsesWait() { return forCommit.hasOnlyResponses(); }
+    boolean onlyResponsesWait() {
+        return forCommit.hasOnlyResponses();
+    }
 
-/** Completes the tasks whose LSNs are now committed or flushed. */
+    /** Completes the tasks whose LSNs are now committed or flushed. */
     void advance() {
         forCommit.reached(replica.commitLsn());
         forDisk.reached(replica.ownLsn());
@@ -100,7 +102,10 @@ boolean onlyResponsesWait() { return forCommit.hasOnlyResponses(); }
             this.task = task;
         }
 
-@Override public boolean isResponse() { return task.onDone() instanceof AppendTask.Response; }
+        @Override
+        public boolean isResponse() {
+            return task.onDone() instanceof AppendTask.Response;
+        }
 
         @Override
         public void reached() {

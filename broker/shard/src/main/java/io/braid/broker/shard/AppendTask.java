@@ -24,9 +24,9 @@ public record AppendTask(
         Optional<TransactionalWriter> writer,
         Runnable onDone) {
     /** An {@code onDone} that only responds to a client, so that any event loop may run it in place of the shard thread. */
-public interface Response extends Runnable {}
+    public interface Response extends Runnable {}
 
-/** Creates a task without transactional batches. */
+    /** Creates a task without transactional batches. */
     public AppendTask(List<PartitionAppend> appends, boolean waitForCommit, long deadlineMs, Runnable onDone) {
         this(appends, waitForCommit, deadlineMs, Optional.empty(), onDone);
     }

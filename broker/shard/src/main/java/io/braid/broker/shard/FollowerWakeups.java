@@ -49,9 +49,11 @@ final class FollowerWakeups {
     }
 
     /** Records a follower's acknowledgement. Any thread. */
-void record(ReplicaFetch fetch) { acked.merge(fetch.brokerId(), fetch.ackLsn(), Math::max); }
+    void record(ReplicaFetch fetch) {
+        acked.merge(fetch.brokerId(), fetch.ackLsn(), Math::max);
+    }
 
-/** Returns whether the thread must wake up for a fetch or acknowledgement in its inbox. */
+    /** Returns whether the thread must wake up for a fetch or acknowledgement in its inbox. */
     boolean isUrgent(ReplicaFetch fetch) {
         record(fetch);
         State now = state;

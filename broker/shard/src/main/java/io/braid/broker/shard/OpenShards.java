@@ -167,12 +167,18 @@ final class OpenShards {
      * Runs an action for a follower's fetch on the calling thread if possible, and otherwise submits it. Wakes an idle
      * thread only if {@link FollowerWakeups} says so.
      */
-boolean submit(ReplicaFetch fetch, HostAction action) {
-ShardHost host = hosts.get(fetch.shardId());
-if (host == null) { return false; }
-ShardMessage message = nowMs -> action.run(host, nowMs);
-if (host.thread().writeHere(nowMs -> host.tryServeInline(fetch, message, nowMs))) { return true; }
-if (!host.thread().enqueue(message)) { return false; }
+    boolean submit(ReplicaFetch fetch, HostAction action) {
+        ShardHost host = hosts.get(fetch.shardId());
+        if (host == null) {
+            return false;
+        }
+        ShardMessage message = nowMs -> action.run(host, nowMs);
+        if (host.thread().writeHere(nowMs -> host.tryServeInline(fetch, message, nowMs))) {
+            return true;
+        }
+        if (!host.thread().enqueue(message)) {
+            return false;
+        }
         if (host.wakeups().isUrgent(fetch)) {
             host.thread().wake();
         }

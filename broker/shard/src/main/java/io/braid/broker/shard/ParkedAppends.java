@@ -78,7 +78,8 @@ final class ParkedAppends {
                         append.producerId());
             }
         }
-        rows.tryLoad(); if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {
+        rows.tryLoad();
+        if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {
             release.accept(task, nowMs);
             return;
         }

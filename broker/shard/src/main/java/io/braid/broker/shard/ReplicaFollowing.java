@@ -92,7 +92,8 @@ final class ReplicaFollowing {
                 next.accept(position());
                 return;
             }
-            RunRows.addTo(rows, entries.buffer()); rows.tryLoad();
+            RunRows.addTo(rows, entries.buffer());
+            rows.tryLoad();
         }
         loading.add(new Received(response.with(entries), deferred, next), rows, nowMs);
     }

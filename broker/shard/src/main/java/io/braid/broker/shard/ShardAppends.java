@@ -232,9 +232,11 @@ final class ShardAppends {
     }
 
     /** See {@link Acknowledgements#onlyResponsesWait}. */
-boolean onlyResponsesWait() { return acks.onlyResponsesWait(); }
+    boolean onlyResponsesWait() {
+        return acks.onlyResponsesWait();
+    }
 
-/** Completes the appends that are now committed or flushed. */
+    /** Completes the appends that are now committed or flushed. */
     void advance() {
         acks.advance();
     }

@@ -47,9 +47,9 @@ final class ShardHost implements TransactionParticipant.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
 
     /** The number of uncommitted LSNs up to which an event loop may commit them. */
-private static final long MAX_INLINE_COMMIT = 1024;
+    private static final long MAX_INLINE_COMMIT = 1024;
 
-/** The dependencies that all hosts of a thread share. */
+    /** The dependencies that all hosts of a thread share. */
     record Context(
             ReplicaConfig config,
             FlushThread flushThread,
@@ -379,46 +379,59 @@ private static final long MAX_INLINE_COMMIT = 1024;
     }
 
     /** Like {@link #tryAppendInline} for a follower's fetch or acknowledgement, which may commit entries. */
-boolean tryServeInline(ReplicaFetch fetch, ShardMessage message, long nowMs) {
-if (!canCommitInline() || !appends.onlyResponsesWait()) { return false; }
-wakeups.record(fetch);
-pollInline(() -> thread.run(message, nowMs), nowMs);
-return true;
-}
+    boolean tryServeInline(ReplicaFetch fetch, ShardMessage message, long nowMs) {
+        if (!canCommitInline() || !appends.onlyResponsesWait()) {
+            return false;
+        }
+        wakeups.record(fetch);
+        pollInline(() -> thread.run(message, nowMs), nowMs);
+        return true;
+    }
 
-/** Like {@link #tryAppendInline} for a leader's response; see {@link ReplicaFollowing#apply}. */
-boolean tryApplyInline(FetchResult response, Consumer<FollowerPosition> next, long nowMs) {
-if (!canCommitInline() || !replica.isFollower() || !response.matches()) { return false; }
-EntryRun entries = response.entries();
-int batches = RunRows.countIfOnlyBatches(entries);
-if (batches < 0 || (batches > 0 && !log.hasRoom(batches, entries.sizeInBytes(), nowMs))) { return false; }
-pollInline(() -> thread.run(atMs -> following.apply(response, next, atMs), nowMs), nowMs);
-onInlineAppend(batches, nowMs);
-return true;
-}
+    /** Like {@link #tryAppendInline} for a leader's response; see {@link ReplicaFollowing#apply}. */
+    boolean tryApplyInline(FetchResult response, Consumer<FollowerPosition> next, long nowMs) {
+        if (!canCommitInline() || !replica.isFollower() || !response.matches()) {
+            return false;
+        }
+        EntryRun entries = response.entries();
+        int batches = RunRows.countIfOnlyBatches(entries);
+        if (batches < 0 || (batches > 0 && !log.hasRoom(batches, entries.sizeInBytes(), nowMs))) {
+            return false;
+        }
+        pollInline(() -> thread.run(atMs -> following.apply(response, next, atMs), nowMs), nowMs);
+        onInlineAppend(batches, nowMs);
+        return true;
+    }
 
-/** A flush that is behind waits for commits, and then needs the shard thread's maintenance immediately. */
-private boolean canCommitInline() {
-return canPollInline() && replica.nextLsn() - replica.commitLsn() <= MAX_INLINE_COMMIT && !log.isFlushBehind();
-}
+    /** A flush that is behind waits for commits, and then needs the shard thread's maintenance immediately. */
+    private boolean canCommitInline() {
+        return canPollInline() && replica.nextLsn() - replica.commitLsn() <= MAX_INLINE_COMMIT && !log.isFlushBehind();
+    }
 
-private boolean canPollInline() { return !dirty && !offline && context.config().flush() != FlushMode.GROUP; }
+    private boolean canPollInline() {
+        return !dirty && !offline && context.config().flush() != FlushMode.GROUP;
+    }
 
-private boolean writeHere(int batches, long bytes, Runnable stage, long nowMs) {
-if (!canPollInline() || !replica.leads() || !log.hasRoom(batches, bytes, nowMs)) { return false; }
-pollInline(stage, nowMs);
-onInlineAppend(batches, nowMs);
-return true;
-}
+    private boolean writeHere(int batches, long bytes, Runnable stage, long nowMs) {
+        if (!canPollInline() || !replica.leads() || !log.hasRoom(batches, bytes, nowMs)) {
+            return false;
+        }
+        pollInline(stage, nowMs);
+        onInlineAppend(batches, nowMs);
+        return true;
+    }
 
-private void pollInline(Runnable step, long nowMs) {
-dirty = true; // The step completes below, so the shard thread has nothing to finish.
-step.run();
+    private void pollInline(Runnable step, long nowMs) {
+        dirty = true; // The step completes below, so the shard thread has nothing to finish.
+        step.run();
         dirty = false;
         appendAndCommit(nowMs);
-        }
+    }
 
-private void onInlineAppend(int batches, long nowMs) { if (!offline && batches > 0) { maintenance.onInlineAppend(batches, nowMs); }
+    private void onInlineAppend(int batches, long nowMs) {
+        if (!offline && batches > 0) {
+            maintenance.onInlineAppend(batches, nowMs);
+        }
     }
 
     private void appendAndCommit(long nowMs) {

@@ -107,12 +107,14 @@ public final class ShardReplication {
     }
 
     /** Like {@link #apply} for a small response, which the calling thread applies itself if the shard thread is idle. */
-public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
-ShardHost host = shards.find(response.shardId());
-if (host == null || !host.thread().writeHere(nowMs -> host.tryApplyInline(response, position, nowMs))) { apply(response, position); }
-}
+    public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
+        ShardHost host = shards.find(response.shardId());
+        if (host == null || !host.thread().writeHere(nowMs -> host.tryApplyInline(response, position, nowMs))) {
+            apply(response, position);
+        }
+    }
 
-/**
+    /**
      * Starts or resumes copying another replica's log. The shard's current log stays in use until
      * {@link #finishInstall}. Blocks.
      */

@@ -62,8 +62,8 @@ final class ShardThread implements Runnable {
     /** The thread in {@link #runWithFollowUps}, or null. Threads only compare it with themselves, so it need not be volatile. */
     private Thread collector;
 
-/** Null except during an inline write. */
-private Handoffs handoffs;
+    /** Null except during an inline write. */
+    private Handoffs handoffs;
 
     ShardThread(NodeRuntime runtime, String name) {
         this.runtime = runtime;
@@ -135,15 +135,18 @@ private Handoffs handoffs;
      * @return false if the write must be submitted
      */
     boolean writeHere(LongPredicate write) {
-Handoffs later = new Handoffs();
-boolean written = writeHere(write, later);
-later.submit();
-return written;
-}
+        Handoffs later = new Handoffs();
+        boolean written = writeHere(write, later);
+        later.submit();
+        return written;
+    }
 
-/** Like {@link #writeHere(LongPredicate)} for one of several writes, after which the caller submits the handoffs. */
-boolean writeHere(LongPredicate write, Handoffs later) { if (!borrow()) { return false; }
-handoffs = later;
+    /** Like {@link #writeHere(LongPredicate)} for one of several writes, after which the caller submits the handoffs. */
+    boolean writeHere(LongPredicate write, Handoffs later) {
+        if (!borrow()) {
+            return false;
+        }
+        handoffs = later;
         try {
             long startMs = runtime.steadyMs();
             if (startMs < inlineWritesFromMs || !write.test(startMs)) {
@@ -157,12 +160,21 @@ handoffs = later;
             overflow.addFirst(nowMs -> {
                 throw new AssertionError("an inline write failed", e);
             });
-        } finally { handoffs = null; giveBack(); } return true; }
+        } finally {
+            handoffs = null;
+            giveBack();
+        }
+        return true;
+    }
 
-/** Passes a task to an executor, immediately or after the current inline write. Shard thread. */
-void handOff(Executor executor, Runnable task) {
-if (handoffs == null) { executor.execute(task); } else { handoffs.add(executor, task); }
-}
+    /** Passes a task to an executor, immediately or after the current inline write. Shard thread. */
+    void handOff(Executor executor, Runnable task) {
+        if (handoffs == null) {
+            executor.execute(task);
+        } else {
+            handoffs.add(executor, task);
+        }
+    }
 
     /**
      * Runs a message, and then the first {@link #MAX_FOLLOW_UPS} messages that result from it. The shard thread runs any others.
@@ -200,7 +212,7 @@ if (handoffs == null) { executor.execute(task); } else { handoffs.add(executor, 
         boolean leftWork = !dirty.isEmpty() || !overflow.isEmpty();
         ownership.unlock();
         // The sender of a new message may have skipped the wakeup because of state that the borrower has since changed.
-if (leftWork || inbox.size() > 0) {
+        if (leftWork || inbox.size() > 0) {
             wake();
         }
     }

@@ -295,7 +295,8 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public void append(Map<Integer, AppendTask> tasks) {
         boolean small = isSmall(tasks.values());
-        List<ShardThread> toWake = new ArrayList<>(); Handoffs handoffs = new Handoffs();
+        List<ShardThread> toWake = new ArrayList<>();
+        Handoffs handoffs = new Handoffs();
         tasks.forEach((shardId, task) -> {
             if (small && tryAppendInline(shardId, task, handoffs)) {
                 return;
@@ -306,7 +307,8 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 toWake.add(thread);
             }
         });
-        toWake.forEach(ShardThread::wake); handoffs.submit();
+        toWake.forEach(ShardThread::wake);
+        handoffs.submit();
     }
 
     private static boolean isSmall(Collection<AppendTask> tasks) {

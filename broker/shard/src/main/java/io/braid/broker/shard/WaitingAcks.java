@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class WaitingAcks {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private long earliestDeadlineMs = Long.MAX_VALUE;
-private int continuations; // The acks that are not responses.
+    private int continuations; // The acks that are not responses.
 
     /** A pending response. */
     interface Ack {
@@ -17,8 +17,10 @@ private int continuations; // The acks that are not responses.
 
         void failed(Errors error);
 
-/** See {@link AppendTask.Response}. */
-default boolean isResponse() { return false; }
+        /** See {@link AppendTask.Response}. */
+        default boolean isResponse() {
+            return false;
+        }
     }
 
     private record Waiting(long lsn, long deadlineMs, Ack ack) {}
@@ -27,7 +29,8 @@ default boolean isResponse() { return false; }
      * Adds a response. Responses complete in insertion order, so one with a lower LSN than its predecessor is delayed.
      */
     void add(long lsn, long deadlineMs, Ack ack) {
-        waiting.add(new Waiting(lsn, deadlineMs, ack)); continuations += ack.isResponse() ? 0 : 1;
+        waiting.add(new Waiting(lsn, deadlineMs, ack));
+        continuations += ack.isResponse() ? 0 : 1;
         earliestDeadlineMs = Math.min(earliestDeadlineMs, deadlineMs);
     }
 
@@ -70,7 +73,12 @@ default boolean isResponse() { return false; }
         earliestDeadlineMs = Long.MAX_VALUE;
     }
 
-boolean hasOnlyResponses() { return continuations == 0; }
+    boolean hasOnlyResponses() {
+        return continuations == 0;
+    }
 
-private Ack removed(Waiting one) { continuations -= one.ack().isResponse() ? 0 : 1; return one.ack(); }
+    private Ack removed(Waiting one) {
+        continuations -= one.ack().isResponse() ? 0 : 1;
+        return one.ack();
+    }
 }

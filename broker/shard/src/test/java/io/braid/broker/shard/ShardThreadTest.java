@@ -135,15 +135,29 @@ class ShardThreadTest {
         assertThat(order).containsExactly("1 inline", "2 inline", "3", "4", "5");
     }
 
-    @Test void handoffsOfAnInlineWriteShareOneTaskAfterIt() {
-List<Runnable> tasks = new ArrayList<>(); List<Integer> ran = new ArrayList<>(); Executor executor = tasks::add;
-thread.start();
-try { writeWhenIdle(thread, nowMs -> { thread.handOff(executor, () -> ran.add(1)); thread.handOff(executor, () -> ran.add(2)); ran.add(tasks.size()); return true; }); } finally { thread.stop(); }
+    @Test
+    void handoffsOfAnInlineWriteShareOneTaskAfterIt() {
+        List<Runnable> tasks = new ArrayList<>();
+        List<Integer> ran = new ArrayList<>();
+        Executor executor = tasks::add;
+        thread.start();
+        try {
+            writeWhenIdle(thread, nowMs -> {
+                thread.handOff(executor, () -> ran.add(1));
+                thread.handOff(executor, () -> ran.add(2));
+                ran.add(tasks.size());
+                return true;
+            });
+        } finally {
+            thread.stop();
+        }
 
-assertThat(tasks).hasSize(1); tasks.get(0).run(); assertThat(ran).containsExactly(0, 1, 2);
-}
+        assertThat(tasks).hasSize(1);
+        tasks.get(0).run();
+        assertThat(ran).containsExactly(0, 1, 2);
+    }
 
-private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
+    private static void writeWhenIdle(ShardThread idle, LongPredicate write) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(60))
