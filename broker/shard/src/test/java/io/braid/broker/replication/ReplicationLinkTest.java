@@ -32,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ConditionFactory;
@@ -168,6 +169,19 @@ class ReplicationLinkTest {
         WAIT.until(() -> leader.acked(7, FOLLOWER) == 1);
         leader.commit(7, 1);
         WAIT.until(() -> follower.commitLsn(7) == 1);
+    }
+
+    @Test
+    void everyCommitOfManyShardsArrives() {
+        int[] shards = IntStream.range(0, 20).toArray();
+        follow(LONG_WAIT_MS, shards);
+        for (int i = 1; i <= 5; i++) {
+            long end = i;
+            IntStream.of(shards).forEach(shard -> leader.append(shard, 5, 0));
+            WAIT.until(() -> IntStream.of(shards).allMatch(shard -> leader.acked(shard, FOLLOWER) == end));
+            IntStream.of(shards).forEach(shard -> leader.commit(shard, end));
+            WAIT.until(() -> IntStream.of(shards).allMatch(shard -> follower.commitLsn(shard) == end));
+        }
     }
 
     @Test
