@@ -88,7 +88,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
     private Optional<BrokerLink> ahead = Optional.empty();
     private long aheadVersion;
     private long catchUpAtNs;
-    private boolean catchingUp;
+    private final Set<BrokerLink> catchingUp = new HashSet<>(); // one request per link, because a broker may be silent
     private long caughtUpAtNs;
     private boolean caughtUpOnce;
 
@@ -170,9 +170,9 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
 
     @Override
     public void seen(BrokerLink from, long version, long nowNs) {
-        if (version > state.table().version() && (ahead.isEmpty() || version > aheadVersion)) {
-            if (ahead.isEmpty()) {
-                catchUpAtNs = nowNs + LAG_GRACE_NS;
+        if (version > state.table().version() && (!canCatchUp() || version > aheadVersion)) {
+            if (!canCatchUp()) {
+                catchUpAtNs = ahead.isEmpty() ? nowNs + LAG_GRACE_NS : catchUpAtNs;
                 wake.run();
             }
             ahead = Optional.of(from);
@@ -425,6 +425,10 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
 
     // ---- versions seen on other connections
 
+    private boolean canCatchUp() {
+        return ahead.isPresent() && !catchingUp.contains(ahead.get());
+    }
+
     private long catchUp(long nowNs) {
         if (refreshWanted) {
             refreshWanted = false;
@@ -432,7 +436,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
             aheadVersion = Math.max(aheadVersion, state.table().version() + 1);
             catchUpAtNs = nowNs;
         }
-        if (ahead.isEmpty() || catchingUp) {
+        if (!canCatchUp()) {
             return Long.MAX_VALUE;
         }
         long dueNs = caughtUpOnce
@@ -448,14 +452,14 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
                 || state.table().version() == 0) {
             return Long.MAX_VALUE;
         }
-        catchingUp = true;
+        catchingUp.add(from);
         caughtUpOnce = true;
         caughtUpAtNs = nowNs;
         MetadataWatchRequest request =
                 new MetadataWatchRequest(state.table().version(), 0, List.copyOf(watched), List.of());
         from.send(WatchApi.KEY, WatchApi.VERSION, request, config.requestTimeout())
                 .whenComplete((reply, failure) -> {
-                    catchingUp = false;
+                    catchingUp.remove(from);
                     if (failure == null) {
                         MetadataWatchResponse response = (MetadataWatchResponse) reply;
                         // This response omits topics added since the request, so applying its version would hide their

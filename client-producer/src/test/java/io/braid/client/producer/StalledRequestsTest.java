@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,8 @@ class StalledRequestsTest {
     private final List<ProtocolServer> servers = new CopyOnWriteArrayList<>();
     private final List<RequestContext> watches = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Integer> queried = new CompletableFuture<>();
+    private final CompletableFuture<Integer> silent = new CompletableFuture<>();
+    private volatile boolean firstIsSilent;
 
     @AfterEach
     void stop() {
@@ -44,7 +47,20 @@ class StalledRequestsTest {
 
     @Test
     void stalledProducerRequestsMetadataFromAnotherBroker() throws Exception {
-        for (int id : List.of(0, 1)) {
+        assertThat(respondingBroker(List.of(0, 1))).isEqualTo(1);
+    }
+
+    /** A silent follower stalls the writes to a healthy leader, and has no produce request in flight itself. */
+    @Test
+    void queryToASilentBrokerDoesNotBlockOtherQueries() throws Exception {
+        firstIsSilent = true;
+
+        assertThat(respondingBroker(List.of(0, 1, 2))).isIn(1, 2).isNotEqualTo(silent.get());
+    }
+
+    /** Stalls a request to broker 0, and returns the first broker that responds to a query. */
+    private int respondingBroker(List<Integer> ids) throws Exception {
+        for (int id : ids) {
             servers.add(ProtocolServer.bind(
                     ServerConfig.of("PLAINTEXT", "127.0.0.1", 0),
                     CATALOG,
@@ -52,14 +68,17 @@ class StalledRequestsTest {
                     request -> handle(id, request),
                     NetworkListener.NONE));
         }
-        try (ClusterClient cluster = ClusterClient.open(
-                ClientConfig.builder("127.0.0.1:" + broker(0).port()).build())) {
+        try (ClusterClient cluster =
+                ClusterClient.open(ClientConfig.builder("127.0.0.1:" + broker(0).port())
+                        .requestTimeout(Duration.ofMinutes(10))
+                        .build())) {
             StalledRequests stalls = new StalledRequests(cluster);
 
             cluster.eventLoop().execute(() -> stalls.onSent(0, System.nanoTime()));
 
-            assertThat(queried.get()).isEqualTo(1);
+            int responding = queried.get();
             cluster.eventLoop().execute(stalls::close);
+            return responding;
         }
     }
 
@@ -67,11 +86,17 @@ class StalledRequestsTest {
     private void handle(int id, RequestContext request) {
         if (!(request.body() instanceof MetadataWatchRequest watch)) {
             request.reply(BraidIdentity.addTo(CATALOG.apiVersionsResponse(), (short) 1, (short) 1));
-        } else if (watch.afterVersion() > 0 && watch.maxWaitMs() > 0) {
+        } else if (watch.afterVersion() > 0 && (watch.maxWaitMs() > 0 || isSilent(id))) {
             watches.add(request);
         } else {
             request.reply(new MetadataWatchResponse(
-                    1, true, "c", List.of(broker(0), broker(1)), List.of(), List.of(), List.of()));
+                    1,
+                    true,
+                    "c",
+                    IntStream.range(0, servers.size()).mapToObj(this::broker).toList(),
+                    List.of(),
+                    List.of(),
+                    List.of()));
             if (watch.afterVersion() > 0) {
                 queried.complete(id);
             }
@@ -81,5 +106,9 @@ class StalledRequestsTest {
     private MetadataWatchResponse.Broker broker(int id) {
         return new MetadataWatchResponse.Broker(
                 id, "127.0.0.1", servers.get(id).localAddress().getPort(), "");
+    }
+
+    private boolean isSilent(int id) {
+        return firstIsSilent && (silent.complete(id) || silent.join() == id);
     }
 }
