@@ -124,7 +124,9 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Starts loading. Call once, from any thread. */
     public void start() {
-        log.run(partition, this::load);
+        if (!log.run(partition, this::load)) {
+            wakeMs = 0; // The shard is offline or busy, so the timer starts the load.
+        }
     }
 
     /** Fails all waiting requests after leadership is lost or when the node stops. Callable from any thread. */

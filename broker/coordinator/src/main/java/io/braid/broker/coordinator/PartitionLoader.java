@@ -152,8 +152,9 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSi
         unlessCancelled(nowMs -> host.onLoadFailed(error, reason, nowMs));
     }
 
+    /** Runs the step even while the shard is being reopened, because the load would otherwise never end. */
     private void unlessCancelled(LongConsumer step) {
-        log.run(partition, nowMs -> {
+        log.runUnconditionally(partition, nowMs -> {
             if (!cancelled) {
                 step.accept(nowMs);
             }

@@ -329,6 +329,30 @@ class CoordinatorPartitionTest {
                 .containsExactly(Errors.NONE, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.NONE);
     }
 
+    @Test
+    void loadStartsOnceAnOfflineShardIsOpen() {
+        log.gone = true;
+        shard.start();
+        pass(shard, 10);
+
+        log.gone = false;
+        pass(shard, 10);
+
+        assertThat(commitNow("g", 1)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void loadOutlastsTheReopeningOfItsShard() {
+        shard.start();
+        log.gone = true;
+        log.turn();
+
+        log.gone = false;
+        pass(shard, 1000);
+
+        assertThat(commitNow("g", 1)).isEqualTo(Errors.NONE);
+    }
+
     // ---- helpers
 
     private void pass(CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> partition, long ms) {
