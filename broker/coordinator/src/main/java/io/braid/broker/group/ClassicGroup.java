@@ -35,6 +35,7 @@ public final class ClassicGroup implements Group {
     private final Map<String, String> memberIdByInstance = new HashMap<>();
     private final PendingMembers pending = new PendingMembers();
     private final ClassicRebalance rebalance;
+    private final UnassignedPartitions unassigned = new UnassignedPartitions(this);
 
     private ClassicState state = ClassicState.EMPTY;
     private int generation;
@@ -243,6 +244,10 @@ public final class ClassicGroup implements Group {
 
     ClassicRebalance rebalance() {
         return rebalance;
+    }
+
+    UnassignedPartitions unassigned() {
+        return unassigned;
     }
 
     PendingMembers pending() {

@@ -123,6 +123,7 @@ final class ClassicRebalance {
             return;
         }
         group.startGeneration(selectProtocol(context.image()));
+        group.unassigned().onGeneration(context.image());
         group.state(ClassicState.COMPLETING);
         syncEndMs = context.nowMs() + rebalanceTimeoutMs();
         for (ClassicMember member : group.members()) {

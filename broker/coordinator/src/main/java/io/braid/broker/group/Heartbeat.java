@@ -40,6 +40,9 @@ final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseD
             return Errors.ILLEGAL_GENERATION;
         }
         group.renewSession(group.member(request().memberId()).orElseThrow(), context.nowMs());
+        if (group.unassigned().check(context)) {
+            group.rebalance().prepare(context);
+        }
         return group.state() == ClassicState.PREPARING ? Errors.REBALANCE_IN_PROGRESS : Errors.NONE;
     }
 }

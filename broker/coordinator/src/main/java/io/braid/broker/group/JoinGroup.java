@@ -118,7 +118,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
 
     /**
      * Replaces a static member with its restarted instance. A stable group does not rebalance (KIP-345), and a leader
-     * is told to skip the assignment (KIP-814).
+     * is told to skip the assignment (KIP-814), unless there are {@link UnassignedPartitions}.
      */
     private void replace(DecisionContext context, ClassicGroup group, ClassicMember before, ClassicMember now) {
         boolean led = group.leader().equals(before.memberId());
@@ -128,8 +128,12 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         group.rebalance().replaced(before, now);
         group.replace(before, now);
         group.renewSession(now, context.nowMs());
+        if (led) {
+            group.unassigned().onLeaderRestarted(context.nowMs());
+        }
         if (group.state() == ClassicState.STABLE
-                && group.rebalance().selectProtocol(context.image()).equals(group.protocol())) {
+                && group.rebalance().selectProtocol(context.image()).equals(group.protocol())
+                && !group.unassigned().check(context)) {
             context.write(group.record(context.nowMs()));
             context.respond(reply(), replaced(group, now, led ? before.memberId() : group.leader(), led));
         } else {

@@ -48,18 +48,23 @@ public final class ClassicConsumerCodec {
 
     /** Decodes an assignment, or returns the empty set if the bytes are empty or invalid. */
     public static PartitionSet assignment(byte[] bytes, ClusterImage image) {
+        return validAssignment(bytes, image).orElse(PartitionSet.EMPTY);
+    }
+
+    /** Decodes an assignment, or returns empty if the bytes are invalid. */
+    public static Optional<PartitionSet> validAssignment(byte[] bytes, ClusterImage image) {
         Map<Uuid, RangeSet> assigned = new HashMap<>();
         if (bytes.length == 0) {
-            return PartitionSet.EMPTY;
+            return Optional.of(PartitionSet.EMPTY);
         }
         try {
             ConsumerProtocol.deserializeConsumerProtocolAssignment(DuplicateKeys.checkedAssignment(bytes))
                     .assignedPartitions()
                     .forEach(topic -> add(assigned, topic.topic(), topic.partitions(), image));
         } catch (RuntimeException e) {
-            return PartitionSet.EMPTY; // the bytes are opaque, so they need not be valid
+            return Optional.empty(); // the bytes are opaque, so they need not be valid
         }
-        return PartitionSet.of(assigned);
+        return Optional.of(PartitionSet.of(assigned));
     }
 
     /** Encodes an assignment in the same version as the member's subscription. */
