@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import io.braid.log.files.LogContext;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
 
 /** Tracks whether a log is open, failed or closed. A log never reopens. Owned by the shard thread. */
@@ -32,12 +33,18 @@ final class LogLifecycle {
         }
     }
 
-    /** Marks the log as failed, notifies the directory, and returns the exception for the caller to throw. */
+    boolean failedOnStore() {
+        return failure instanceof StoreException;
+    }
+
+    /** Fails the log and, unless the object store is the cause, its directory. Returns the exception to throw. */
     IOException fail(Throwable cause) {
         failure = cause instanceof IOException io
                 ? io
                 : new IOException("the log of shard " + context.shard() + " failed", cause);
-        context.directory().onFailed(failure);
+        if (!failedOnStore()) {
+            context.directory().onFailed(failure);
+        }
         return failure;
     }
 

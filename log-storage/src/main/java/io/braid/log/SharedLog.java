@@ -175,6 +175,11 @@ public final class SharedLog implements AutoCloseable {
         return checkpoints.isCorrupt();
     }
 
+    /** Returns whether a truncation failed because it needed the object store. Reopening the log completes it. */
+    public boolean failedOnStore() {
+        return lifecycle.failedOnStore();
+    }
+
     /** Returns whether a row could not be loaded, after which the log must be closed. */
     public boolean stateHasFailed() {
         return tables.hasFailed();

@@ -7,12 +7,14 @@ import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.EntryBatch;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -417,5 +419,33 @@ class ArchiveTest {
         shard.settle();
         assertThat(follower.status().failure()).isNull();
         assertThat(shard.leader.status().failure()).isNull();
+    }
+
+    @Test
+    void truncationDuringAnOutageSparesTheDirectoryAndCompletesOnReopening() throws IOException {
+        write(TIERED, 30);
+        shard.settle();
+        long end = follower.log().nextLsn();
+        EntryBatch uncommitted = new EntryBatch();
+        uncommitted.addEpochStart(shard.epoch);
+        follower.files.append(uncommitted);
+        follower.restartWithout("");
+        for (Path file : DurableFiles.list(follower.directory())) {
+            if (file.getFileName().toString().startsWith("checkpoint-")) {
+                Files.delete(file);
+            }
+        }
+        shard.store.inject(Fault.DOWN);
+
+        assertThatThrownBy(() -> follower.log().truncateTo(end, shard.nowMs)).isInstanceOf(StoreException.class);
+        assertThat(follower.log().failedOnStore()).isTrue();
+        follower.log().close();
+        assertThatThrownBy(() -> follower.files.directory.open(0)).isInstanceOf(StoreException.class);
+        assertThat(follower.files.directory.failed()).isFalse();
+
+        shard.store.inject(Fault.NONE);
+        follower.restartWithout("");
+        assertThat(follower.log().nextLsn()).isEqualTo(end);
+        records.checkAll();
     }
 }

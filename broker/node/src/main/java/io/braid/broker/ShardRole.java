@@ -109,6 +109,7 @@ final class ShardRole implements Component {
             gauges.bind(NodeGauges.Labeled.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
         }
         gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
+        gauges.bind(NodeGauges.Level.SHARDS_RECOVERING, shards::recovering);
         for (Path directory : node.config().log().directories()) {
             Volume volume = new Volume(directory);
             gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), volume::usableBytes);

@@ -95,10 +95,12 @@ public final class ReplicationChecks implements Workload {
                 "broker.shard.ShardHost.goOffline",
                 (machine, call, result) -> world.check(
                         machine.disk.hasFailed()
+                                || Probes.read(call.self(), "log", SharedLog.class)
+                                        .failedOnStore()
                                 || (isCorruptionInjected()
                                         && Probes.read(call.self(), "log", SharedLog.class)
                                                 .stateIsCorrupt()),
-                        "only a faulty disk takes a shard offline",
+                        "only a faulty disk or store takes a shard offline",
                         () -> machine + ": " + call.argument(Exception.class)));
     }
 

@@ -187,6 +187,11 @@ enum Metric {
 
     SHARDS("braid.shards", Kind.GAUGE, "shards", "The number of shards open on this node."),
     SHARDS_LED("braid.shards.led", Kind.GAUGE, "shards", "The number of shards that this broker leads."),
+    SHARDS_RECOVERING(
+            "braid.shards.recovering",
+            Kind.GAUGE,
+            "shards",
+            "The number of shards that are offline on this broker while they rebuild their state or wait for the object store."),
     HOT_SHARD(
             "braid.hot.shard.bytes.per.second",
             Kind.GAUGE,

@@ -18,6 +18,7 @@ public final class NodeGauges {
         LOG_BYTES(Metric.LOG_BYTES),
         SHARDS(Metric.SHARDS),
         SHARDS_LED(Metric.SHARDS_LED),
+        SHARDS_RECOVERING(Metric.SHARDS_RECOVERING),
         PARTITIONS(Metric.PARTITIONS),
         PARTITION_HEAP_BYTES(Metric.PARTITION_HEAP),
         OPEN_TRANSACTIONS(Metric.OPEN_TRANSACTIONS),

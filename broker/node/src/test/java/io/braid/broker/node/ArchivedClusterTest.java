@@ -134,6 +134,39 @@ class ArchivedClusterTest {
         }
     }
 
+    @Test
+    void brokerWithoutIndexesStartsDuringAnOutageAndServesAfterIt(@TempDir Path directory) throws Exception {
+        Path store = directory.resolve("store");
+        Path data = directory.resolve("data");
+        String[] settings = TieredTopics.settings(store);
+        try (TestNode node = TestNode.start(data, settings);
+                var admin = node.admin();
+                var producer = node.producer()) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1).configs(TIERED)))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets("group", COMMITTED).all().get();
+            write(producer, TOPIC, 0, 3, BYTES);
+            awaitLocalStart(admin, TOPIC, 3);
+        }
+        assertThat(TieredTopics.files(data.toFile())
+                        .filter(file -> file.getName().startsWith("object-")))
+                .isNotEmpty()
+                .allMatch(File::delete);
+        Path unmounted = Files.move(store, directory.resolve("unmounted"));
+
+        try (TestNode node = TestNode.start(data, settings);
+                var admin = node.admin()) {
+            Files.move(unmounted, store);
+
+            assertThat(read(node, TOPIC)).isEqualTo(numbers(0, 3));
+            assertThat(admin.listConsumerGroupOffsets("group")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEqualTo(COMMITTED);
+        }
+    }
+
     private static long downloadedBytes(TestNode node) {
         return NodeInternals.downloads(node.node()).bytes();
     }

@@ -4,14 +4,17 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.copy.SnapshotInstall;
+import io.braid.log.store.StoreException;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +40,11 @@ final class AssignedShards {
     /** The latest assignments of the shards that involve this broker. */
     private final Map<Integer, ShardAssignment> assignments = new ConcurrentHashMap<>();
 
-    /** The shards whose logs a rebuild owns. Guarded by {@link #opening}. */
-    private final Set<Integer> suspended = new HashSet<>();
+    /** The shards whose logs a rebuild owns. Changed only under {@link #opening}. */
+    private final Set<Integer> suspended = ConcurrentHashMap.newKeySet();
+
+    /** The suspended shards that could not read the object store, and whose retries have not started. */
+    private final Queue<Integer> deferred = new ConcurrentLinkedQueue<>();
 
     /** An image that is at least as new as {@link #assignments}, or null before the first. */
     private volatile ClusterImage latest;
@@ -76,7 +82,7 @@ final class AssignedShards {
     void apply(ClusterImage image) {
         latest = image;
         for (ShardImage shard : image.shards()) {
-            boolean mine = shard.replicas().contains(brokerId) || shard.leader() == brokerId;
+            boolean mine = isMine(shard);
             if (mine || assignments.containsKey(shard.id())) {
                 ShardAssignment now = ShardAssignment.of(image, shard);
                 ShardAssignment before = assignments.put(shard.id(), now);
@@ -95,10 +101,22 @@ final class AssignedShards {
                 .forEach(id -> remove(image, id));
     }
 
+    private boolean isMine(ShardImage shard) {
+        return shard.replicas().contains(brokerId) || shard.leader() == brokerId;
+    }
+
     /** Treats a removed shard as one that has moved away and has no replicas left. */
     private void remove(ClusterImage image, int id) {
         ShardAssignment before = assignments.get(id);
-        ShardImage removed = new ShardImage(
+        ShardImage removed = removed(id, before);
+        if (before != null) {
+            assign(image, before, ShardAssignment.of(image, removed));
+        }
+        drop(removed);
+    }
+
+    private static ShardImage removed(int id, ShardAssignment before) {
+        return new ShardImage(
                 id,
                 List.of(),
                 List.of(),
@@ -106,10 +124,6 @@ final class AssignedShards {
                 before == null ? 0 : before.leaderEpoch() + 1,
                 before == null ? 0 : before.version() + 1,
                 ShardImage.NO_LEADER);
-        if (before != null) {
-            assign(image, before, ShardAssignment.of(image, removed));
-        }
-        drop(removed);
     }
 
     /** Deletes the local data of a shard that has moved away, possibly while this broker was down. */
@@ -118,17 +132,23 @@ final class AssignedShards {
         synchronized (opening) {
             assignments.remove(id);
             leading.remove(id);
+            offline.remove(id);
             if (suspended.contains(id)) {
-                return; // The first image after the rebuild drops the shard.
+                return; // The rebuild calls dropIfMoved.
             }
-            try {
-                shards.retire(id);
-                directories.drop(id);
-                LOG.info("event=shard_dropped shard={} replicas={} version={}", id, shard.replicas(), shard.version());
-            } catch (IOException | RuntimeException e) {
-                // The remaining files are unused, and the next start retries the deletion.
-                LOG.warn("event=shard_drop_failed shard={}", id, e);
-            }
+            deleteLog(shard);
+        }
+    }
+
+    private void deleteLog(ShardImage shard) {
+        int id = shard.id();
+        try {
+            shards.retire(id);
+            directories.drop(id);
+            LOG.info("event=shard_dropped shard={} replicas={} version={}", id, shard.replicas(), shard.version());
+        } catch (IOException | RuntimeException e) {
+            // The remaining files are unused, and the next start retries the deletion.
+            LOG.warn("event=shard_drop_failed shard={}", id, e);
         }
     }
 
@@ -142,11 +162,15 @@ final class AssignedShards {
         try {
             synchronized (opening) {
                 if (suspended.contains(id)) {
+                    offline.onImage(now);
                     following.onAssignment(before, now);
                     return;
                 }
-                host = shards.open(id);
+                host = openOrDefer(id);
             }
+        } catch (StoreException e) {
+            following.onAssignment(before, now);
+            return;
         } catch (LogDirectoryOfflineException e) {
             if (before == null) {
                 LOG.error("event=shard_offline shard={} reason=\"{}\"", id, e.getMessage());
@@ -193,10 +217,61 @@ final class AssignedShards {
         }
     }
 
-    /** Gives the successor of a suspended host its role from the latest image. */
-    void resume(ShardHost host, ShardHost previous) {
+    /** Suspends a shard whose recovery could not read the object store, and withdraws it from the ISR. */
+    void defer(int shardId, StoreException cause) {
+        LOG.error(
+                "event=shard_offline shard={} reason=\"recovery continues in the background: {}\"",
+                shardId,
+                cause.getMessage());
         synchronized (opening) {
+            if (suspended.add(shardId)) {
+                assignment(shardId).ifPresent(offline::onImage);
+                deferred.add(shardId);
+            }
+        }
+    }
+
+    /** Passes each newly deferred shard to the caller, which owns its log until {@link #resume}. */
+    void takeDeferred(IntConsumer owner) {
+        for (Integer id = deferred.poll(); id != null; id = deferred.poll()) {
+            owner.accept(id);
+        }
+    }
+
+    int suspendedCount() {
+        return suspended.size();
+    }
+
+    /** Drops a suspended shard and returns true if it has moved away or was removed. Only its log's owner may call this. */
+    boolean dropIfMoved(int shardId) {
+        synchronized (opening) {
+            ClusterImage image = latest;
+            if (image == null || assignments.containsKey(shardId)) {
+                return false;
+            }
+            Optional<ShardImage> moved = image.wasRemoved(shardId)
+                    ? Optional.of(removed(shardId, null))
+                    : image.shard(shardId).filter(shard -> !isMine(shard));
+            if (moved.isPresent()) {
+                suspended.remove(shardId);
+                deleteLog(moved.get());
+            }
+            return moved.isPresent();
+        }
+    }
+
+    /**
+     * Gives the new host of a suspended shard its role from the latest image.
+     *
+     * @param previous the suspended host, or empty if the shard was deferred
+     */
+    void resume(ShardHost host, Optional<ShardHost> previous) {
+        synchronized (opening) {
+            if (dropIfMoved(host.shardId())) {
+                return;
+            }
             suspended.remove(host.shardId());
+            offline.remove(host.shardId());
             ShardAssignment now = assignments.get(host.shardId());
             ClusterImage image = latest;
             if (now != null) {
@@ -230,7 +305,7 @@ final class AssignedShards {
                 requireCurrentCopy(shardId, wanted.getAsBoolean()); // The log could acknowledge entries until now.
                 install.finish();
             } finally {
-                ShardHost opened = shards.open(shardId);
+                ShardHost opened = openOrDefer(shardId);
                 ShardAssignment assignment = assignments.get(shardId);
                 if (assignment != null) {
                     opened.thread().submitBlocking(nowMs -> assignHost(opened, assignment, nowMs));
@@ -242,6 +317,15 @@ final class AssignedShards {
     private static void requireCurrentCopy(int shardId, boolean isCurrent) throws IOException {
         if (!isCurrent) {
             throw new IOException("shard " + shardId + " has continued without this copy");
+        }
+    }
+
+    private ShardHost openOrDefer(int shardId) throws IOException {
+        try {
+            return shards.open(shardId);
+        } catch (StoreException e) {
+            defer(shardId, e);
+            throw e;
         }
     }
 }

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shards whose log directory could not be opened. Each withdraws from its ISR, so that other replicas can lead and
+ * The shards whose log or directory is not open. Each withdraws from its ISR, so that other replicas can lead and
  * do not wait for it. Thread-safe.
  */
 final class OfflineShards {
@@ -34,6 +34,11 @@ final class OfflineShards {
             return created;
         });
         withdrawal.onImage(assignment);
+    }
+
+    /** Ends the withdrawal of a shard that was opened or dropped. */
+    synchronized void remove(int shardId) {
+        withdrawals.remove(shardId);
     }
 
     /** Submits the due proposals. Called about once per second. */

@@ -5,6 +5,7 @@ import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +35,9 @@ final class OpenShards {
 
     private static final long CLOSE_TIMEOUT_S = 30;
     private static final long RETIRE_TIMEOUT_S = 60;
+
+    /** A store failure this late in the recovery defers all remaining shards, because each could wait for a timeout. */
+    static final long MAX_STORE_WAIT_MS = 20_000;
 
     private final NodeRuntime runtime;
     private final LogDirectories directories;
@@ -101,13 +107,31 @@ final class OpenShards {
         flushThread.start();
     }
 
-    /** See {@link Shards#recover}. */
-    void recover(int threads) throws IOException {
+    /** See {@link Shards#recover}. Reports the shards that need an unavailable object store on the recovery threads. */
+    void recover(int threads, BiConsumer<Integer, StoreException> onStoreFailure) throws IOException {
         List<Integer> ids = directories.shardsOnDisk();
         int parallel = Math.max(1, Math.min(ids.size(), threads));
         ExecutorService pool = runtime.pool("braid-recovery", parallel);
+        long deadlineMs = runtime.steadyMs() + MAX_STORE_WAIT_MS;
+        AtomicReference<StoreException> late = new AtomicReference<>();
         try {
-            var opened = ids.stream().map(id -> pool.submit(() -> open(id))).toList();
+            var opened = ids.stream()
+                    .map(id -> pool.submit(() -> {
+                        if (late.get() != null) {
+                            onStoreFailure.accept(id, late.get());
+                            return id;
+                        }
+                        try {
+                            open(id);
+                        } catch (StoreException e) {
+                            if (runtime.steadyMs() >= deadlineMs) {
+                                late.set(e);
+                            }
+                            onStoreFailure.accept(id, e);
+                        }
+                        return id;
+                    }))
+                    .toList();
             for (var one : opened) {
                 one.get();
             }

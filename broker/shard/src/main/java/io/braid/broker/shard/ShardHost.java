@@ -272,9 +272,9 @@ final class ShardHost implements TransactionParticipant.Host {
      *
      * @return whether this leader continues in the same epoch
      */
-    boolean assignAfter(ShardHost previous, ShardAssignment assignment, long nowMs) {
-        boolean continues = resumption.inherit(previous.resumption, assignment);
-        moves.inherit(previous.moves);
+    boolean assignAfter(Optional<ShardHost> previous, ShardAssignment assignment, long nowMs) {
+        boolean continues = previous.isPresent() && resumption.inherit(previous.get().resumption, assignment);
+        previous.ifPresent(host -> moves.inherit(host.moves));
         assign(assignment, nowMs);
         if (continues) {
             replica.onEpochResumed();
@@ -282,7 +282,7 @@ final class ShardHost implements TransactionParticipant.Host {
         return continues;
     }
 
-    /** Returns whether the shard is offline because its state is corrupt, and may be reopened now. Any thread. */
+    /** Returns whether the shard is offline for a reason that recovery fixes, and may be reopened now. Any thread. */
     boolean awaitsRebuild() {
         return awaitsRebuild;
     }
@@ -561,7 +561,7 @@ final class ShardHost implements TransactionParticipant.Host {
         inSync.withdraw(nowMs);
         deletions.tick();
         if (offline) {
-            awaitsRebuild = log.stateIsCorrupt() && !withdrawal.isPending();
+            awaitsRebuild = (log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();
         } else {
             replica.tick(nowMs);
             sweep.tick(nowMs);

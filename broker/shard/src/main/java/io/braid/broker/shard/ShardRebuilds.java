@@ -1,7 +1,9 @@
 package io.braid.broker.shard;
 
+import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -10,13 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reopens the shards whose state on disk is corrupt, which rebuilds the state from their logs. A rebuild may replay an
- * entire log, so it runs on a separate thread, and the other shards continue to follow the metadata. Clients receive
- * retriable errors meanwhile. Thread-safe.
+ * Reopens the shards whose state on disk is corrupt, or whose recovery could not read the object store. A rebuild may
+ * replay an entire log, so it runs on a separate thread, and the other shards continue to follow the metadata. It is
+ * retried until it succeeds or the shard moves away. Clients receive retriable errors meanwhile. Thread-safe.
  */
 final class ShardRebuilds implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRebuilds.class);
-    private static final long RETRY_S = 30;
+    private static final long MAX_RETRY_S = 30;
     private static final long CLOSE_TIMEOUT_S = 30;
 
     private final OpenShards open;
@@ -34,34 +36,46 @@ final class ShardRebuilds implements AutoCloseable {
 
     /** Starts the rebuilds that are due. Called about once per second. */
     synchronized void poll() {
+        if (threads.isShutdown()) {
+            return;
+        }
         for (ShardHost host : open.all()) {
-            if (host.awaitsRebuild() && !threads.isShutdown() && assigned.suspend(host)) {
-                counters.rebuilds().increment();
-                threads.execute(() -> rebuild(host));
+            if (host.awaitsRebuild() && assigned.suspend(host)) {
+                if (host.log().stateIsCorrupt()) {
+                    counters.rebuilds().increment();
+                }
+                threads.execute(() -> rebuild(host.shardId(), Optional.of(host)));
             }
         }
+        assigned.takeDeferred(shardId -> threads.execute(() -> rebuild(shardId, Optional.empty())));
     }
 
-    private void rebuild(ShardHost corrupt) {
+    private void rebuild(int shardId, Optional<ShardHost> previous) {
         try {
-            while (!tryRebuild(corrupt) && !closed.await(RETRY_S, TimeUnit.SECONDS)) {}
+            long retryS = 1;
+            while (!assigned.dropIfMoved(shardId)
+                    && !tryRebuild(shardId, previous, retryS)
+                    && !closed.await(retryS, TimeUnit.SECONDS)) {
+                retryS = Math.min(2 * retryS, MAX_RETRY_S);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean tryRebuild(ShardHost corrupt) {
-        int shardId = corrupt.shardId();
+    private boolean tryRebuild(int shardId, Optional<ShardHost> previous, long retryS) {
         LOG.warn("event=state_rebuild_started shard={}", shardId);
         try {
             open.retire(shardId);
-            assigned.resume(open.open(shardId), corrupt);
+            assigned.resume(open.open(shardId), previous);
             LOG.info("event=state_rebuilt shard={}", shardId);
             return true;
+        } catch (StoreException e) {
+            LOG.error("event=state_rebuild_failed shard={} retry_s={} reason=\"{}\"", shardId, retryS, e.getMessage());
         } catch (IOException | RuntimeException e) {
-            LOG.error("event=state_rebuild_failed shard={} retry_s={}", shardId, RETRY_S, e);
-            return false;
+            LOG.error("event=state_rebuild_failed shard={} retry_s={}", shardId, retryS, e);
         }
+        return false;
     }
 
     /** Waits for running rebuilds, because a log that is opened after the others were closed would stay open. */

@@ -120,18 +120,24 @@ public final class Shards implements ShardAccess, AutoCloseable {
     }
 
     /**
-     * Opens and recovers all shards on disk, up to {@code threads} at a time. Blocks until all are open.
+     * Opens and recovers all shards on disk, up to {@code threads} at a time. Blocks. A shard that cannot read the
+     * object store stays offline, and {@link #pollDirectories} starts to retry it.
      *
-     * @throws IOException if a shard cannot be opened
+     * @throws IOException if a shard cannot be opened for another reason
      */
     public void recover(ShardServices services, int threads) throws IOException {
         this.services = services;
-        open.recover(threads);
+        open.recover(threads, assigned::defer);
+    }
+
+    /** Returns the number of shards that are offline until a background recovery succeeds. Any thread. */
+    public int recovering() {
+        return assigned.suspendedCount();
     }
 
     /**
-     * Checks the log directories, takes the shards of failed ones offline, and starts to rebuild shards whose state is
-     * corrupt. One background thread calls this about once per second.
+     * Checks the log directories, takes the shards of failed ones offline, and starts the due
+     * {@link ShardRebuilds}. One background thread calls this about once per second.
      */
     public void pollDirectories() {
         for (int id : directories.pollSpace()) {

@@ -167,7 +167,7 @@ class DepartureTest {
         assertThat(write().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 
         ShardHost previous = source.reopen();
-        source.host.assignAfter(previous, ManualShard.assignment(1, 0, 1, 2), source.nowMs);
+        source.host.assignAfter(Optional.of(previous), ManualShard.assignment(1, 0, 1, 2), source.nowMs);
         assertThat(write().error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
 
         apply(shard(1, 1));

@@ -320,7 +320,7 @@ class ParkedAppendsTest {
         assertThat(one.host.awaitsRebuild()).isTrue();
 
         ShardHost corrupt = one.reopen();
-        assertThat(one.host.assignAfter(corrupt, assignment(1, 1, 1), one.nowMs))
+        assertThat(one.host.assignAfter(Optional.of(corrupt), assignment(1, 1, 1), one.nowMs))
                 .isTrue();
         end(1, 1);
 

@@ -20,6 +20,7 @@ import io.braid.log.LogDirectory;
 import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.SegmentStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,14 +55,18 @@ final class TwoBrokers implements AutoCloseable {
     private static final long MAX_LAG_MS = 600_000;
 
     private final Path dir;
-    private final AtomicLong skippedMs = new AtomicLong();
+    final AtomicLong skippedMs = new AtomicLong();
     final LocalController controller = new LocalController();
     private final List<LogDirectory> directories = new ArrayList<>();
-    final long[] brokerEpochs = new long[3];
+    final long[] brokerEpochs = new long[4];
     final List<String> followed = new CopyOnWriteArrayList<>();
     Shards leader;
     Shards follower;
     int shard;
+
+    /** The source of sealed segments for brokers that are reopened. */
+    SegmentStore segments = SegmentStore.LOCAL;
+
     volatile CompletableFuture<Joined> joined =
             CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_TXN_STATE));
     private final int firstFollowerId;
@@ -129,7 +134,7 @@ final class TwoBrokers implements AutoCloseable {
 
     private Shards shards(int id, LogConfig config) throws Exception {
         Path path = Files.createDirectories(data(id));
-        LogDirectory directory = LogDirectory.open(path, config, LogListener.NONE);
+        LogDirectory directory = LogDirectory.open(path, config, LogListener.NONE, segments);
         directory.pollSpace();
         directories.add(directory);
         Shards created = new Shards(
