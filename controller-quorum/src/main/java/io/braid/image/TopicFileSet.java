@@ -76,10 +76,6 @@ final class TopicFileSet {
     }
 
     /** Looks up a topic without using or filling the cache. */
-    TopicImage read(String name) {
-        return size == 0 ? null : topic(find(name, TopicHashes.ofName(name)));
-    }
-
     TopicImage read(long idMsb, long idLsb) {
         return topic(find(idMsb, idLsb));
     }

@@ -41,7 +41,7 @@ final class TopicTableBuilder {
     void add(TopicImage topic) {
         ImageBuilder.require(TopicHashes.isStorable(topic.name()), "valid name for topic", topic.name());
         ImageBuilder.require(
-                files.read(topic.name()) == null && files.read(topic.idMsb(), topic.idLsb()) == null,
+                files.get(topic.name()) == null && files.get(topic.idMsb(), topic.idLsb()) == null,
                 "free name and id for topic",
                 topic.name());
         heap.add(topic, shapes().add(topic));
