@@ -203,12 +203,12 @@ final class LeaderState {
         return wanted;
     }
 
-    /** Omits demoted followers that no write needs. A shard with three replicas keeps two, and an idle shard keeps its members. */
+    /** Omits demoted followers that no write needs. A shard keeps two copies, and an idle shard keeps its members. */
     private void removeDemoted(List<Command.InSyncReplica> wanted) {
         if (assignment.replica(config.brokerId()).orElseThrow().demoted()) {
             return;
         }
-        int needed = Math.max(requiredInSync, Math.min(2, assignment.settledReplicas() - 1));
+        int needed = Math.max(requiredInSync, 2);
         for (ShardAssignment.Replica replica : assignment.replicas()) {
             if (replica.demoted()
                     && wanted.size() > needed

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DemotedFollowerTest {
-    /** Broker 1 leads, and all running followers have caught up. Each digit is a broker. */
+    /** Broker 1 leads, and all running followers have caught up. Each digit is a broker, and "none" omits broker 2. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "leaves, 123, 3, '', 2, 12",
@@ -19,12 +19,14 @@ class DemotedFollowerTest {
         "does not rejoin an idle shard, 12, 3, '', 0, 12",
         "rejoins for a stricter topic, 12, 3, '', 3, 123",
         "replaces a failed follower, 1, 3, 2, 1, 13",
+        "stays as the second of two replicas, 13, 3, none, 1, 13",
         "stays with a slow leader, 123, 13, '', 1, 123",
         "rejoins after its recovery, 12, '', '', 2, 123"
     })
     void demotedFollowerIsInSyncOnlyIfNeeded(
             String name, String isr, String demoted, String fenced, int minInSync, String expected) {
-        List<ShardAssignment.Replica> replicas = ids("123").stream()
+        boolean twoReplicas = fenced.equals("none");
+        List<ShardAssignment.Replica> replicas = ids(twoReplicas ? "13" : "123").stream()
                 .map(id -> new ShardAssignment.Replica(
                         id, 7, !ids(fenced).contains(id), ids(demoted).contains(id)))
                 .toList();
@@ -33,7 +35,7 @@ class DemotedFollowerTest {
                 new ShardAssignment(0, 1, 0, 0, replicas, ids(isr), 0),
                 1,
                 0);
-        ids("23").forEach(id -> leader.onFetch(new ReplicaFetch(0, id, 7, 0, 1, 0, 1, 0), 1, 0));
+        ids(twoReplicas ? "3" : "23").forEach(id -> leader.onFetch(new ReplicaFetch(0, id, 7, 0, 1, 0, 1, 0), 1, 0));
         leader.hasEnoughInSync(minInSync);
 
         List<Integer> next = leader.proposal(1, 1, 0)
