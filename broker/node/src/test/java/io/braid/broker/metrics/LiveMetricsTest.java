@@ -15,6 +15,7 @@ import io.braid.broker.coordinator.TestCoordinatorMemory;
 import io.braid.broker.group.GroupStats;
 import io.braid.broker.group.OffsetStorage;
 import io.braid.broker.group.TestOffsetStorage;
+import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
@@ -82,6 +83,7 @@ class LiveMetricsTest {
             Map.entry(LongSupplier.class, (LongSupplier) () -> 7),
             Map.entry(TelemetryMetrics.Exposition.class, (TelemetryMetrics.Exposition) writer -> {}),
             Map.entry(Collection.class, List.of()),
+            Map.entry(List.class, List.of(new ShardStorage(1, 1, 1, 1, 1, 1, 1, 1000, 1, 1, 1, 1, 1, 1000, ""))),
             Map.entry(
                     QueueCensus.Counts.class,
                     new QueueCensus.Counts(
