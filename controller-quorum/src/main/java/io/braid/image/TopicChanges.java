@@ -60,7 +60,8 @@ record TopicChanges(
     private static TopicChanges byJournal(TopicTable old, TopicTable now, List<TopicJournal> steps) {
         boolean mirrorStates = steps.stream().anyMatch(step -> step.mirrorStatesChanged);
         Stream<Uuid> ids = steps.stream().flatMap(TopicJournal::ids);
-        if (steps.stream().allMatch(step -> step.onlyCreations)) {
+        boolean diverged = steps.contains(old.journal);
+        if (!diverged && steps.stream().allMatch(step -> step.onlyCreations)) {
             return new TopicChanges(withIds(now, ids.toList()), List.of(), List.of(), mirrorStates);
         }
         List<Uuid> created = new ArrayList<>();

@@ -57,14 +57,26 @@ final class TopicJournal {
         return next;
     }
 
-    /** Returns the steps after another journal, newest first, or empty if that is unrelated or too old. */
+    /**
+     * Returns the steps of both journals after their common ancestor, or empty if that is unknown. Journals diverge while a
+     * broker follows a remote controller instead of the one in its process.
+     */
     Optional<List<TopicJournal>> stepsSince(TopicJournal older) {
         List<TopicJournal> steps = new ArrayList<>();
         TopicJournal step = this;
-        for (; step != null && step.total > older.total; step = step.previous) {
-            steps.add(step);
+        TopicJournal other = older;
+        while (step != null && other != null) {
+            if (step.equals(other)) {
+                return Optional.of(steps);
+            } else if (step.total >= other.total) {
+                steps.add(step);
+                step = step.previous;
+            } else {
+                steps.add(other);
+                other = other.previous;
+            }
         }
-        return older.equals(step) ? Optional.of(steps) : Optional.empty();
+        return Optional.empty();
     }
 
     /** Returns the ids of this step, possibly with duplicates. */

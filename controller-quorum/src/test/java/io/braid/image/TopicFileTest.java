@@ -103,6 +103,20 @@ class TopicFileTest {
     }
 
     @Test
+    void divergedImagesAreComparedByTheirJournals() throws IOException {
+        ClusterImage shared = Rewrites.flush(withTopics(Rewrites.NEW_CLUSTER, 0, 10), cache);
+        ClusterImage broker = withTopics(withTopics(shared, 10, 11), 11, 12);
+        ClusterImage controller = Rewrites.flush(withTopics(shared, 10, 13), cache);
+
+        ImageChanges changes = controller.recentChangesSince(broker).orElseThrow();
+
+        assertThat(changes.topicsCreated()).containsExactly(topic(12));
+        assertThat(changes.topicsDeleted()).isEmpty();
+        assertThat(changes.topicsChanged()).isEmpty();
+        assertThat(broker.changesSince(controller).topicsDeleted()).containsExactly(topic(12));
+    }
+
+    @Test
     void journalForgetsOldChanges() {
         List<TopicJournal> journals = new ArrayList<>(List.of(new TopicJournal()));
         for (int i = 0; i < 300; i++) {
