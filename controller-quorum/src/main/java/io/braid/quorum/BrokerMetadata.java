@@ -41,6 +41,9 @@ final class BrokerMetadata {
     /** False while a snapshot arrives, or while the controller in this process maintains the files. */
     private boolean rewrites;
 
+    /** Whether a snapshot transfer has started since the last image. An aborted one leaves files. */
+    private boolean transferStarted;
+
     private boolean hasCopy;
     private long savedNs;
     private volatile Optional<MetadataCopy.Saved> unsaved = Optional.empty();
@@ -64,6 +67,7 @@ final class BrokerMetadata {
     MetadataPuller newPuller(int maxWaitMs) {
         return new MetadataPuller(config.registration().brokerId(), maxWaitMs, have -> {
             rewrites = false;
+            transferStarted = true;
             confirming = false;
             rewriter.reset(image);
             return new SnapshotCodec.Decoder(
@@ -90,9 +94,6 @@ final class BrokerMetadata {
         }
         ClusterImage next = puller.onResponse(response, image);
         if (next.version() > image.version()) {
-            if (response.image().isPresent() && rewrites) {
-                rewriter.reset(next);
-            }
             advance(next, response.image().isEmpty());
             hasCopy |= copy.isPresent() && image.hasTopicFiles();
             unsaved = puller.lastBatch()
@@ -126,6 +127,10 @@ final class BrokerMetadata {
     }
 
     private void advance(ClusterImage next, boolean ownsFiles) {
+        if (transferStarted || (rewrites && !ownsFiles)) {
+            rewriter.reset(next);
+        }
+        transferStarted = false;
         image = next;
         unconfirmed = Optional.empty();
         rewrites = ownsFiles;

@@ -193,8 +193,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
             long bytes = SnapshotFiles.write(state, unfinished, topics);
             MD5Hash md5 = MD5FileUtil.computeMd5ForFile(unfinished.toFile());
             MD5FileUtil.saveMD5File(target, md5);
-            Files.move(unfinished, target.toPath(), StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.force(directory.toPath());
+            publish(unfinished, target.toPath());
             previousFiles = latestFiles();
             latest = new RatisSnapshot(new FileInfo(target.toPath(), md5), at, state.image(), topics);
             newestBytes = bytes;
@@ -218,6 +217,17 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         new TopicDirectory(topics, directory.toPath())
                 .retainNames(Stream.concat(previousFiles.stream(), latestFiles().stream())
                         .toList());
+    }
+
+    private void publish(Path unfinished, Path target) throws IOException {
+        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+        try {
+            DurableFiles.force(directory.toPath());
+        } catch (IOException e) {
+            // A failed snapshot loses its topic files, so the next start must not find it.
+            FileUtils.deletePathQuietly(target);
+            throw e;
+        }
     }
 
     private List<String> latestFiles() {

@@ -73,21 +73,32 @@ class BrokerMetadataTest {
         assertThat(runBroker("test", true)).isPositive();
     }
 
+    @Test
+    void abortedTransferLeavesNoFiles() throws Exception {
+        try (TopicStore topics = TestClusters.store(directory, 2)) {
+            BrokerMetadata broker = register("test", topics, new ImageHolder());
+            SnapshotServer server = new SnapshotServer(Runnable::run);
+            for (int part = 0; part < 2; part++) {
+                broker.onResponse(
+                        server.respond(broker.nextRequest(), controller.image(), 0, VendorResponse.Leader.UNKNOWN, 0)
+                                .join(),
+                        true);
+            }
+            Path working = directory.resolve("working-topics/1");
+            assertThat(working).isNotEmptyDirectory();
+
+            broker.abortSnapshot();
+            broker.onResponse(FetchMetadataResponse.of(controller.image(), VendorResponse.Leader.UNKNOWN), true);
+
+            assertThat(working).isEmptyDirectory();
+        }
+    }
+
     /** Starts a broker, checks its image before and after a change, stops it, and returns the bytes of its snapshots. */
     private long runBroker(String clusterId, boolean feedReachesBack) {
-        Duration unused = Duration.ofSeconds(1);
-        SessionConfig config = new SessionConfig(
-                TestClusters.registration(2), clusterId, unused, unused, unused, unused, MetadataPeers.NONE);
-        controller.apply(config.registration());
-        SessionThread thread = new SessionThread(NodeRuntime.SYSTEM, config);
-        thread.close(() -> {}); // the test's thread takes its place
         try (TopicStore topics = TestClusters.store(directory, 2)) {
             ImageHolder images = new ImageHolder();
-            BrokerMetadata broker = new BrokerMetadata(
-                    config,
-                    new BrokerSession.Storage(topics, Optional.of(new MetadataCopy(directory))),
-                    thread,
-                    images);
+            BrokerMetadata broker = register(clusterId, topics, images);
             broker.loadCopy();
             long bytes = catchUp(broker, images, feedReachesBack);
             controller.deleteFirst();
@@ -96,6 +107,17 @@ class BrokerMetadataTest {
             broker.close();
             return bytes;
         }
+    }
+
+    private BrokerMetadata register(String clusterId, TopicStore topics, ImageHolder images) {
+        Duration unused = Duration.ofSeconds(1);
+        SessionConfig config = new SessionConfig(
+                TestClusters.registration(2), clusterId, unused, unused, unused, unused, MetadataPeers.NONE);
+        controller.apply(config.registration());
+        SessionThread thread = new SessionThread(NodeRuntime.SYSTEM, config);
+        thread.close(() -> {}); // the test's thread takes its place
+        return new BrokerMetadata(
+                config, new BrokerSession.Storage(topics, Optional.of(new MetadataCopy(directory))), thread, images);
     }
 
     private long catchUp(BrokerMetadata broker, ImageHolder images, boolean feedReachesBack) {
