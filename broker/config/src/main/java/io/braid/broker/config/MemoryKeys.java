@@ -52,7 +52,7 @@ public final class MemoryKeys {
             integer(1, 100),
             "45",
             "% of the heap",
-            "The memory limit for topics (50 bytes each plus the name), configs, users, quotas and ACLs. Above"
+            "The memory limit for topics (50 bytes each plus the name, or 1/64 of that on disk), configs, users, quotas and ACLs. Above"
                     + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose"
                     + " a value that fits the smallest heap.");
     public static final ConfigKey<Integer> TOPIC_FLUSH_COUNT = key(
