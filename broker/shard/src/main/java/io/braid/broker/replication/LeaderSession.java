@@ -55,11 +55,6 @@ final class LeaderSession {
     private static final int MAX_READ_BYTES = 1 << 20;
     private static final long COMMIT_NOTICE_DELAY_MS = 5;
 
-    /** A notice costs work for each of its shards, so after a response for this many, it waits longer for the next entries. */
-    private static final int WIDE_RESPONSE_SHARDS = 8;
-
-    private static final long WIDE_COMMIT_NOTICE_DELAY_MS = 20;
-
     /** A smaller response is delayed briefly while earlier entries are unacknowledged. */
     private static final int MIN_RESPONSE_BYTES = 64 << 10;
 
@@ -250,14 +245,14 @@ final class LeaderSession {
     private void onCommit(ServedShard shard) {
         commits.add(shard);
         if (!awaitsCommits.getAndSet(true)) {
-            loop.execute(() -> restartCommitTimer(COMMIT_NOTICE_DELAY_MS));
+            loop.execute(this::restartCommitTimer);
         }
     }
 
-    private void restartCommitTimer(long delayMs) {
+    private void restartCommitTimer() {
         awaitsCommits.set(true);
         cancel(commitTimer);
-        commitTimer = loop.schedule(this::onCommitsDue, delayMs, TimeUnit.MILLISECONDS);
+        commitTimer = loop.schedule(this::onCommitsDue, COMMIT_NOTICE_DELAY_MS, TimeUnit.MILLISECONDS);
     }
 
     private void onRead(ServedShard shard, int look, int bytes, FetchResult response) {
@@ -356,9 +351,7 @@ final class LeaderSession {
         pendingBytes -= bytes;
         if (bytes > 0) {
             unacknowledged = true;
-            // The next entries usually carry the commit LSN of these.
-            restartCommitTimer(
-                    updates.size() < WIDE_RESPONSE_SHARDS ? COMMIT_NOTICE_DELAY_MS : WIDE_COMMIT_NOTICE_DELAY_MS);
+            restartCommitTimer(); // The next entries usually carry the commit LSN of these.
         }
         if (pending.isEmpty()) {
             cancel(holdTimer);
