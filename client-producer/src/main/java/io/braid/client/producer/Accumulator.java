@@ -5,8 +5,11 @@ import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -87,10 +90,37 @@ final class Accumulator {
      * take a reused sequence number for a duplicate. A transactional producer waits for its next epoch instead.
      */
     TopicState pack(TopicRoute route, int nowS) {
-        if (topics.isFull() && !identity.transactional()) {
-            identity(identity.equals(ProducerIdentity.ANONYMOUS) ? identity : ProducerIdentity.NONE);
+        if (topics.isFull()) {
+            renewIdentity();
         }
         return rerouted(topics.pack(route, nowS));
+    }
+
+    /**
+     * Forgets the given tracked topics unless they have batches, and returns the forgotten names. As in {@link #pack}, this
+     * requires a new identity, so a transactional producer keeps the topics that it has written in its current epoch.
+     *
+     * @param onLateAppend receives the route of a topic that a concurrent send has tracked again; called under the lock
+     */
+    List<String> evictIdle(List<TopicState> candidates, Consumer<TopicRoute> onLateAppend) {
+        renewIdentity();
+        Set<TopicState> busy = new HashSet<>();
+        pending.partitions().forEach(state -> busy.add(state.topic));
+        List<String> evicted = new ArrayList<>();
+        for (TopicState topic : candidates) {
+            if (topic.sequences.isEmpty() && !busy.contains(topic)) {
+                topics.evict(topic);
+                topic.onLateAppend = onLateAppend;
+                evicted.add(topic.name);
+            }
+        }
+        return evicted;
+    }
+
+    private void renewIdentity() {
+        if (!identity.transactional()) {
+            identity(identity.equals(ProducerIdentity.ANONYMOUS) ? identity : ProducerIdentity.NONE);
+        }
     }
 
     private TopicState rerouted(TopicState topic) {
@@ -106,7 +136,19 @@ final class Accumulator {
     }
 
     private TopicState activate(TopicState topic) {
+        if (topic.onLateAppend != null) {
+            return trackAgain(topic);
+        }
         return topic.packed ? topics.activate(topic.route()) : topic;
+    }
+
+    private TopicState trackAgain(TopicState evicted) {
+        TopicState current = topics.tracked(evicted.name);
+        if (current != null) {
+            return current;
+        }
+        evicted.onLateAppend.accept(evicted.route());
+        return newTopic(evicted.route());
     }
 
     private void deactivateIfIdle(TopicState topic) {

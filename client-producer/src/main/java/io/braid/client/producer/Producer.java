@@ -461,7 +461,7 @@ public final class Producer<K, V> implements AutoCloseable {
     /**
      * Fetches the metadata of topics in advance, thousands per request, and returns immediately. Otherwise, the first
      * send to each topic blocks for a round trip to a broker. As with a send, missing topics are created if automatic
-     * creation is allowed.
+     * creation is allowed. If the topics exceed their share of the heap, the producer forgets idle ones.
      *
      * @return a future that completes on the event loop when all topics are known. It fails with the first error: a
      *     TimeoutException after {@code maxBlock}, or the error that a send to the topic would report. The other topics

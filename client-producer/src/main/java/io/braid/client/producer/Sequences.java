@@ -35,6 +35,11 @@ final class Sequences {
         pages[page][index] = sequence;
     }
 
+    /** Returns whether no sequence number was stored for the current producer id and epoch. */
+    boolean isEmpty() {
+        return pages.length == 0;
+    }
+
     /** Resets all partitions to 0, as a new epoch requires. */
     void clear() {
         pages = new int[0][];

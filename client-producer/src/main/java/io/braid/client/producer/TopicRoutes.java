@@ -5,7 +5,9 @@ import io.braid.client.PrefixListener;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.watch.WatchApi;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Fetches the routes of a producer's topics. The routing table tracks as many topics as fit in a metadata watch. Further
  * topics are {@linkplain TopicStates packed} if they have one partition. A packed route is refreshed only if the topic changes,
- * if a send finds it too old, or if it has batches after a routing error, so idle topics cause no lookups.
+ * if a send finds it too old, or if it has batches after a routing error, so idle topics cause no lookups. The routing
+ * table also tracks the further topics that cannot be packed, and these are evicted when they reach a limit.
  *
  * <p>Owned by the event loop; any thread may call {@link #find}.
  */
@@ -27,6 +30,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class TopicRoutes implements PrefixListener {
     /** Refreshes are collected for this long, so that they share a request. */
     private static final long REFRESH_DELAY_MS = 100;
+
+    /** At about 400 bytes each, this many topics use a fifth of the heap. */
+    private static final long MAX_EVICTABLE_TOPICS = Runtime.getRuntime().maxMemory() / 2048;
 
     private final ClusterClient cluster;
     private final SharedAccumulator shared;
@@ -39,6 +45,11 @@ final class TopicRoutes implements PrefixListener {
     private CompletableFuture<?> lastLookup = CompletableFuture.completedFuture(null);
     private boolean anyPacked;
     private boolean stale;
+
+    /** The tracked topics beyond the size of a watch. */
+    private final List<TopicState> evictable = new ArrayList<>();
+
+    private long evictionThreshold = MAX_EVICTABLE_TOPICS;
 
     TopicRoutes(ClusterClient cluster, SharedAccumulator shared, Runnable wakeSender) {
         this.cluster = cluster;
@@ -96,12 +107,40 @@ final class TopicRoutes implements PrefixListener {
         });
     }
 
-    /** Makes the routing table keep a topic's route current from now on. */
+    /** Makes the routing table keep a topic's route current until the topic is evicted. */
     TopicState track(TopicRoute route) {
-        return tracked.computeIfAbsent(route.name(), name -> {
-            cluster.use(name);
-            return shared.newTopic(route);
-        });
+        TopicState known = tracked.get(route.name());
+        if (known != null) {
+            return known;
+        }
+        if (evictable.size() >= evictionThreshold) {
+            evictIdle();
+        }
+        cluster.use(route.name());
+        TopicState topic = shared.newTopic(route);
+        tracked.put(topic.name, topic);
+        if (tracked.size() > WatchApi.MAX_TOPICS) {
+            evictable.add(topic);
+        }
+        return topic;
+    }
+
+    private void evictIdle() {
+        // A fetch would never complete if its topic were released.
+        List<TopicState> candidates = evictable.stream()
+                .filter(topic -> !fetching.containsKey(topic.name))
+                .toList();
+        List<String> evicted = shared.call(accumulator -> accumulator.evictIdle(candidates, this::trackLater));
+        evicted.forEach(tracked::remove);
+        evictable.removeIf(topic -> !tracked.containsKey(topic.name));
+        cluster.release(new HashSet<>(evicted));
+        // If most topics remain, the next new topic must not cause another pass and another producer id.
+        evictionThreshold = Math.max(MAX_EVICTABLE_TOPICS, evictable.size() + MAX_EVICTABLE_TOPICS / 4);
+        wakeSender.run();
+    }
+
+    private void trackLater(TopicRoute route) {
+        cluster.eventLoop().execute(() -> track(route));
     }
 
     private TopicState pack(TopicRoute route) {

@@ -1,6 +1,7 @@
 package io.braid.client.producer;
 
 import io.braid.client.routing.TopicRoute;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -15,6 +16,10 @@ final class TopicState {
     final String name;
     final Sequences sequences = new Sequences();
     boolean packed = true;
+
+    /** Null until the topic is evicted. Called if a thread that found the topic before then appends to it. */
+    Consumer<TopicRoute> onLateAppend;
+
     private volatile TopicRoute route;
     private int stickyPartition = -1;
     private int stickyRoom;

@@ -13,10 +13,13 @@ import org.agrona.collections.IntHashSet;
 /**
  * The accumulator's topics. A <em>tracked</em> topic keeps its {@link TopicState}, and the routing table keeps its route
  * current. A <em>packed</em> topic is stored in {@link PackedTopics}, and is <em>active</em>, with a state, only while
- * it has unacknowledged batches. A packed topic can become tracked, but never the reverse. Guarded by the producer's
- * lock.
+ * it has unacknowledged batches. A packed topic can become tracked, but never the reverse. An idle tracked topic can
+ * be <em>evicted</em>. Guarded by the producer's lock.
  */
 final class TopicStates {
+    /** The fetch time of a packed route that is obsolete, because its topic was tracked and then evicted. */
+    private static final int OBSOLETE = Integer.MIN_VALUE;
+
     private final Map<String, TopicState> tracked = new HashMap<>();
     private final Map<String, TopicState> active = new HashMap<>();
     private final IntHashSet indexes = new IntHashSet();
@@ -54,6 +57,16 @@ final class TopicStates {
         return topic;
     }
 
+    /** Forgets a tracked topic that has neither batches nor sequence numbers. */
+    void evict(TopicState topic) {
+        tracked.remove(topic.name);
+        indexes.remove(topic.index);
+        int entry = packed.find(topic.name);
+        if (entry != PackedTopics.NO_ENTRY) {
+            packed.fetchedS(entry, OBSOLETE);
+        }
+    }
+
     /** Adds or updates a packed topic that is not tracked. Returns its state if it is active, or else a handle. */
     TopicState pack(TopicRoute route, int nowS) {
         int entry = packed.put(route);
@@ -76,7 +89,7 @@ final class TopicStates {
      */
     TopicState findPacked(String name, int nowS, long maxAgeS, Consumer<String> refresh) {
         int entry = packed.find(name);
-        if (entry == PackedTopics.NO_ENTRY) {
+        if (!hasRoute(entry)) {
             return null;
         }
         int fetchedS = packed.fetchedS(entry);
@@ -122,12 +135,16 @@ final class TopicStates {
         List<TopicRoute> added = new ArrayList<>(refreshed.values());
         refreshed.clear();
         listedUpTo = packed.forEachFrom(listedUpTo, added::add);
-        added.removeIf(route -> tracked.containsKey(route.name()));
+        added.removeIf(route -> !isPacked(route.name()));
         return listedUpTo == 0 ? table : listed.extend(table, added, this::isPacked);
     }
 
     boolean isPacked(String name) {
-        return !tracked.containsKey(name) && packed.find(name) != PackedTopics.NO_ENTRY;
+        return !tracked.containsKey(name) && hasRoute(packed.find(name));
+    }
+
+    private boolean hasRoute(int entry) {
+        return entry != PackedTopics.NO_ENTRY && packed.fetchedS(entry) != OBSOLETE;
     }
 
     /** Causes the next send to each packed topic to refresh its route, but at most once per second. */

@@ -92,6 +92,7 @@ final class Topics {
                         "topic " + state.name + " has no partition " + partition + " after " + maxWaitNs / 1_000_000
                                 + " ms; its partition count is " + state.route().partitionCount());
             }
+            execute(() -> routes.track(known.route())); // the topic may have been evicted meanwhile
             cluster.eventLoop().execute(cluster::refresh);
             TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL_MS);
             state = Objects.requireNonNullElse(routes.find(state.name), state);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -322,6 +323,50 @@ class AccumulatorPropertyTest {
             assertThat(world.partitions[p].log).isEqualTo(world.sent.get(p));
         }
         assertThat(world.accumulator.topics().activeNames()).isEmpty();
+        world.accumulator.close();
+    }
+
+    /** All sends use the topic's first state, like a thread that found the topic just before its eviction. */
+    @Property(seed = "1", tries = 50, shrinking = net.jqwik.api.ShrinkingMode.OFF)
+    void multiPartitionTopicKeepsTheGuaranteesWhenItIsEvicted(@ForAll long seed) {
+        World world = new World(seed, false);
+        List<String> evicted = new ArrayList<>();
+        List<String> trackedAgain = new ArrayList<>();
+
+        for (int i = 0; i < RECORDS; i++) {
+            if (i % 5 == 0) {
+                evicted.addAll(world.accumulator.evictIdle(
+                        List.of(world.accumulator.topics().tracked("t")), route -> trackedAgain.add(route.name())));
+            }
+            world.send(i);
+            for (int steps = world.random.nextInt(12); steps > 0; steps--) {
+                world.step();
+            }
+        }
+        world.end();
+
+        for (int p = 0; p < PARTITIONS; p++) {
+            assertThat(world.partitions[p].log).isEqualTo(world.sent.get(p));
+        }
+        assertThat(evicted).isNotEmpty().isEqualTo(trackedAgain);
+        world.accumulator.close();
+    }
+
+    @Example
+    void transactionalProducerEvictsAWrittenTopicOnlyInItsNextEpoch() {
+        World world = new World(1, false);
+        ProducerIdentity identity = new ProducerIdentity(7, (short) 0, true);
+        world.accumulator.identity(identity);
+        world.send(0);
+        world.end();
+
+        assertThat(world.accumulator.evictIdle(List.of(world.topic), route -> {}))
+                .isEmpty();
+        world.accumulator.identity(identity.next());
+
+        assertThat(world.accumulator.evictIdle(List.of(world.topic), route -> {}))
+                .containsExactly("t");
+        assertThat(world.accumulator.identity()).isEqualTo(identity.next());
         world.accumulator.close();
     }
 

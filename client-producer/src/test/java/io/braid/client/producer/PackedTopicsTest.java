@@ -3,6 +3,7 @@ package io.braid.client.producer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.client.routing.PlacedTopic;
+import io.braid.client.routing.RoutingTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -52,6 +53,17 @@ class PackedTopicsTest {
         IntStream.of(5, 6, 6, 7).forEach(nowS -> topics.findPacked("used", nowS, 300, refreshed::add));
 
         assertThat(refreshed).containsExactly("used");
+    }
+
+    @Test
+    void evictedTopicDoesNotFallBackToItsOldPackedRoute() {
+        TopicStates topics = new TopicStates(Long.MAX_VALUE);
+        topics.pack(PlacedTopic.inShard("grown", Tables.ID, 0), 0);
+
+        topics.evict(topics.track(Tables.of("grown", 0, 1, 2).topic("grown").orElseThrow()));
+
+        assertThat(topics.findPacked("grown", 0, 300, name -> {})).isNull();
+        assertThat(topics.addPacked(RoutingTable.EMPTY).topics()).isEmpty();
     }
 
     private static String name(int i) {
