@@ -133,6 +133,8 @@ class TopicPrefetchTest {
 
         ClusterImage next = image.apply(2, List.of(new MetadataRecord.TopicDeleted(id)));
         assertThat(next.recentChangesSince(image).orElseThrow().topicsDeleted()).hasSize(1);
-        assertThat(image.recentChangesSince(next)).isEmpty();
+        ClusterImage unrelated = ClusterImage.EMPTY.apply(
+                1, List.of(new MetadataRecord.TopicCreated(image.peekTopic(id).orElseThrow())));
+        assertThat(next.recentChangesSince(unrelated)).isEmpty();
     }
 }
