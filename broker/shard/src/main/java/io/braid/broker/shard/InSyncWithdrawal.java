@@ -13,7 +13,7 @@ import java.util.Optional;
  * would otherwise block every write to the shard. The proposal is repeated until a metadata image shows the replica
  * outside the ISR.
  *
- * <p>A replica that lost entries does not lead until it has been outside the ISR. It can then return only through a
+ * <p>A replica that lost entries neither leads nor fetches until it has been outside the ISR. It can then return only through a
  * leader that saw it catch up, a comparison of all logs, or an unclean election. If it is the last member, its
  * withdrawal makes the ISR empty, which starts that comparison. Does no I/O; owned by the shard
  * thread.

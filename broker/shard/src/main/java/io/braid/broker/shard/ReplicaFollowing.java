@@ -55,6 +55,10 @@ final class ReplicaFollowing {
             return FollowerPosition.failed(host.shardId(), Errors.KAFKA_STORAGE_ERROR);
         }
         FollowerPosition position = replica.position();
+        if (host.awaitsWithdrawal() && position.error() == Errors.NONE) {
+            // A log that has continued looks intact after a restart, although it may still lack committed entries.
+            return position.failed(Errors.UNKNOWN_SERVER_ERROR);
+        }
         // Fetching later entries cannot fill a hole in the middle of the log.
         return hasGap() && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }

@@ -403,6 +403,11 @@ final class ShardHost implements TransactionParticipant.Host {
         return true;
     }
 
+    /** Returns whether the log has lost entries, and this replica has not left the ISR since. */
+    boolean awaitsWithdrawal() {
+        return withdrawal.refusesToLead();
+    }
+
     /** A flush that is behind waits for commits, and then needs the shard thread's maintenance immediately. */
     private boolean canCommitInline() {
         return canPollInline() && replica.nextLsn() - replica.commitLsn() <= MAX_INLINE_COMMIT && !log.isFlushBehind();

@@ -3,12 +3,17 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command.AlterShard;
 import io.braid.controller.Command.InSyncReplica;
 import io.braid.image.ShardImage;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class InSyncWithdrawalTest {
     private static final int SELF = 1;
@@ -117,5 +122,24 @@ class InSyncWithdrawalTest {
         assertThat(failing.proposal(0)).isEmpty();
         failing.onImage(shard(5, SELF, 1, 3));
         assertThat(failing.proposal(0)).isPresent();
+    }
+
+    @Test
+    void replicaThatLostEntriesFetchesOnlyAfterItHasLeftTheIsr(@TempDir Path dir) throws Exception {
+        try (ManualShard shard = new ManualShard(dir, 1)) {
+            shard.assign(ManualShard.assignment(1, 0, 1, 2));
+            var unused = shard.append(TestBatches.plain(0, 1, 1));
+            shard.settle();
+            Files.createFile(
+                    dir.resolve("broker-1/shards/0/gap-0-1-" + shard.log().nextLsn()));
+            shard.reopen();
+
+            ShardAssignment member = ManualShard.assignment(2, 1, 1, 2);
+            shard.assign(member);
+            assertThat(shard.host.following().position().error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+
+            shard.assign(new ShardAssignment(0, 2, 1, 2, member.replicas(), List.of(2), 2));
+            assertThat(shard.host.following().position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        }
     }
 }

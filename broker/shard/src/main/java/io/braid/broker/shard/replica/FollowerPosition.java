@@ -5,8 +5,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The position for a follower's next {@link ReplicaFetch}. Immutable.
  *
- * @param error NONE if the follower can fetch. UNKNOWN_SERVER_ERROR: entries were corrupt, the disk was full or a
- *     flush is behind, so retry from here after a backoff. OFFSET_OUT_OF_RANGE: the log has a hole or the leader lacks entries that were
+ * @param error NONE if the follower can fetch. UNKNOWN_SERVER_ERROR: entries were corrupt, the disk was full, a
+ *     flush is behind or the replica must first leave the ISR, so retry from here after a backoff. OFFSET_OUT_OF_RANGE: the log has a hole or the leader lacks entries that were
  *     committed here, so copy a snapshot. NOT_LEADER_OR_FOLLOWER (this broker does not follow the shard) or
  *     KAFKA_STORAGE_ERROR (its log is offline): stop fetching until instructed to follow again
  * @param leaderId the followed leader, or -1 if there is none
