@@ -4,6 +4,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicRewrite;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -90,6 +91,14 @@ public final class MetadataReplica {
     /** Returns the reason why new topics cannot be written to files, if there is one. */
     Optional<String> flushFailure() {
         return rewriter.flushFailure();
+    }
+
+    /** Returns whether the state has topic files that need no further merge, and the replica has not failed. */
+    boolean hasMergedTopicFiles() {
+        ClusterImage image = state.image();
+        return !failed.get()
+                && image.hasTopicFiles()
+                && TopicRewrite.merge(image).isEmpty();
     }
 
     /** Stops writing topic files. */

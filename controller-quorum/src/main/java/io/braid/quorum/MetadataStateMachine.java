@@ -33,6 +33,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final SnapshotStorage snapshots;
     private final MetadataReplica replica;
     private final Map<Long, Submission> submissions = new ConcurrentHashMap<>();
+    /** Keeps the state and the applied index consistent for snapshots that another thread starts. */
+    private final Object applying = new Object();
+
     private volatile boolean closing;
     private volatile boolean outside;
 
@@ -68,6 +71,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                         () -> {
                             snapshots.init(storage);
                             load();
+                            snapshots.scheduleBurstCheck(this::snapshotAfterBurst);
                         },
                         IOException.class);
     }
@@ -110,9 +114,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         SingleFileSnapshotInfo snapshot = snapshots.loadLatestSnapshot();
         if (snapshot != null) {
-            MetadataState loaded = snapshots.load(snapshot, replica.state().image());
-            setLastAppliedTermIndex(snapshot.getTermIndex());
-            replica.install(loaded);
+            synchronized (applying) {
+                MetadataState loaded = snapshots.load(snapshot, replica.state().image());
+                setLastAppliedTermIndex(snapshot.getTermIndex());
+                replica.install(loaded);
+            }
         }
     }
 
@@ -141,11 +147,14 @@ final class MetadataStateMachine extends BaseStateMachine {
         LogEntryProto entry = context.getLogEntry();
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         Submission submission = context.getStateMachineContext() instanceof Submission s ? s : null;
-        CommandResult result = replica.apply(
-                entry.getIndex(),
-                () -> submission != null ? submission.proposal() : CommandCodec.decode(data.toByteArray()));
-        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        snapshots.onApplied(data.size());
+        CommandResult result;
+        synchronized (applying) {
+            result = replica.apply(
+                    entry.getIndex(),
+                    () -> submission != null ? submission.proposal() : CommandCodec.decode(data.toByteArray()));
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            snapshots.onApplied(data.size());
+        }
         if (submission != null) {
             submission.done(result);
         }
@@ -158,12 +167,22 @@ final class MetadataStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() {
-        long completed = snapshots.takeCompleted();
-        TermIndex at = getLastAppliedTermIndex();
-        if (snapshots.due(replica.state().image()) && at != null && at.getIndex() >= 0) {
-            snapshots.request(replica.state(), at);
+        synchronized (applying) {
+            long completed = snapshots.takeCompleted();
+            TermIndex at = getLastAppliedTermIndex();
+            if (snapshots.due(replica.state().image()) && at != null && at.getIndex() >= 0) {
+                snapshots.request(replica.state(), at);
+            }
+            return completed;
         }
-        return completed;
+    }
+
+    private void snapshotAfterBurst() {
+        synchronized (applying) {
+            if (snapshots.hasBurstEnded() && replica.hasMergedTopicFiles()) {
+                snapshots.request(replica.state(), getLastAppliedTermIndex());
+            }
+        }
     }
 
     @Override

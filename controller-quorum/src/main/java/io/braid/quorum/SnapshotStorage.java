@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes snapshots of immutable states to Ratis's snapshot directory, on a dedicated thread. Only the apply thread may
- * call {@link #request} and {@link #takeCompleted}.
+ * Writes snapshots of immutable states to Ratis's snapshot directory, on a dedicated thread. The caller serializes
+ * the calls that count entries, and that load, request or take snapshots.
  */
 final class SnapshotStorage extends SimpleStateMachineStorage {
     /** The minimum total size of the commands since the last snapshot that triggers a new one by size. */
@@ -36,6 +36,11 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
 
     private static final int WORTH_AT_STOP_ENTRIES = 200;
     private static final long WORTH_AT_STOP_BYTES = 1 << 20;
+    /** Topic creations of this size are not left in the log, because their replay repeats lookups, flushes and merges. */
+    private static final long WORTH_AFTER_BURST_BYTES = 128 << 10;
+
+    private static final long BURST_CHECK_MS = 5_000;
+
     private static final int RETAINED = 2;
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStorage.class);
 
@@ -45,10 +50,11 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     /** Keeps the writer out of the directory while Ratis replaces it. */
     private final Object directoryLock = new Object();
 
-    private ExecutorService writer;
+    private ScheduledExecutorService writer;
     private File directory;
     private long entriesSince;
     private long bytesSince;
+    private long bytesSinceCheck;
     private boolean hadTopicFiles;
     private volatile long loadedIndex = -1;
     private volatile boolean installing;
@@ -75,7 +81,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         loadedIndex = -1;
         entriesSince = 0;
         bytesSince = 0;
-        writer = Executors.newSingleThreadExecutor(task -> {
+        writer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "braid-metadata-snapshot");
             thread.setDaemon(true);
             return thread;
@@ -103,6 +109,7 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     void onApplied(int bytes) {
         entriesSince++;
         bytesSince += bytes;
+        bytesSinceCheck += bytes;
     }
 
     /** Returns whether replaying the entries since the latest snapshot would cost more than writing a new one. */
@@ -110,9 +117,24 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         boolean migrated = image.hasTopicFiles() && !hadTopicFiles;
         boolean many = entriesSince >= entriesBetween || bytesSince >= Math.max(MIN_BYTES, newestBytes / 2);
         boolean last = closing && (entriesSince >= WORTH_AT_STOP_ENTRIES || bytesSince >= WORTH_AT_STOP_BYTES);
-        // A new snapshot would delete files and entries that a follower is about to need.
-        boolean deferred = latest != null && bytesSince < latest.topicBytesInTransfer() / 2;
-        return !writing && ((many && !deferred) || last || migrated);
+        return !writing && ((many && !isDeferred()) || last || migrated);
+    }
+
+    /** A new snapshot would delete files and entries that a follower is about to need. */
+    private boolean isDeferred() {
+        return latest != null && bytesSince < latest.topicBytesInTransfer() / 2;
+    }
+
+    /** Runs a task periodically on the writer's thread. Ratis asks for snapshots only while it applies entries. */
+    void scheduleBurstCheck(Runnable check) {
+        var unused = writer.scheduleWithFixedDelay(check, BURST_CHECK_MS, BURST_CHECK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns whether the log has many changes since the latest snapshot, but few since the previous call. */
+    boolean hasBurstEnded() {
+        boolean quiet = bytesSinceCheck < WORTH_AFTER_BURST_BYTES / 16;
+        bytesSinceCheck = 0;
+        return quiet && idle && bytesSince >= Math.max(WORTH_AFTER_BURST_BYTES, newestBytes / 16) && !isDeferred();
     }
 
     /** Lowers the snapshot threshold before a shutdown, to speed up the next start. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -16,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -70,6 +72,38 @@ class RatisInstallationTest {
                     .exists();
             assertThat(quorum.failed()).isEmpty();
         }
+    }
+
+    @Test
+    void snapshotFollowsABurstOfTopicsWithoutFurtherEntries() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(directory, 1)
+                .flushEvery(2)
+                .sessionTimeout(Duration.ofMinutes(5))
+                .startAll()) {
+            BrokerSession broker = quorum.session(7);
+            broker.ready().get();
+            broker.unfence().get();
+            int id = quorum.leaderId();
+            Path snapshots = RaftDirectory.snapshots(quorum.directory(id));
+            quorum.createTopics(0, 3);
+            await("the first file causes no snapshot", () -> hasSnapshot(snapshots, 0));
+            quorum.createTopics(1_000_000, 10_000);
+            ClusterImage expected = quorum.leader().node().image();
+
+            await("the burst causes no snapshot", () -> hasSnapshot(snapshots, expected.version()));
+
+            quorum.createTopics(3, 1);
+            quorum.kill(id);
+            QuorumNode node = quorum.start(id).node();
+            await("topics are missing", () -> node.image().topicCount() == expected.topicCount() + 1);
+            assertThat(quorum.failed()).isEmpty();
+        }
+    }
+
+    private static boolean hasSnapshot(Path snapshots, long minIndex) {
+        return Stream.of(snapshots.toFile().list())
+                .filter(name -> name.matches("snapshot[.][0-9]+_[0-9]+"))
+                .anyMatch(name -> Long.parseLong(name.substring(name.indexOf('_') + 1)) >= minIndex);
     }
 
     @ParameterizedTest
