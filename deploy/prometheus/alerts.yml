@@ -242,6 +242,15 @@ groups:
           summary: 'Open transactions on {{ $labels.instance }} have reached {{ $value | humanizePercentage }} of their limit.'
           runbook: docs/guides/troubleshoot.md#braidopentransactionsnearlimit
 
+      - alert: BraidShardsRecovering
+        expr: braid_shards_recovering > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value }} shards whose recovery has not finished.'
+          runbook: docs/guides/troubleshoot.md#braidshardsrecovering
+
       - alert: BraidStateRebuilt
         expr: increase(braid_state_rebuilds_total[1h]) > 0
         for: 0s

@@ -310,6 +310,14 @@ public final class HealthChecks {
                         "partitions with open transactions have reached " + percent(open) + " of their limit",
                         "commit more often, or " + action);
             }
+            double recovering = meters.sum(Metric.SHARDS_RECOVERING);
+            if (recovering > 0) {
+                report(
+                        Alert.SHARDS_RECOVERING,
+                        broker,
+                        "replicas that are offline until their recovery succeeds: " + count(recovering),
+                        "check the object store, and search the broker's log for event=shard_offline");
+            }
             if (increase(Metric.STATE_REBUILDS, HOUR_MS) > 0) {
                 report(
                         Alert.STATE_REBUILT,

@@ -140,6 +140,7 @@ class HealthChecksTest {
             case "BraidCollectsGarbage" -> registry.timer("jvm.gc.pause").record(Duration.ofSeconds(61));
             case "BraidStateFlushBehind" -> use(Metric.STATE_UNFLUSHED, 61, Metric.STATE_BUDGET);
             case "BraidOpenTransactionsNearLimit" -> use(Metric.OPEN_TRANSACTIONS, 81, Metric.OPEN_TRANSACTIONS_LIMIT);
+            case "BraidShardsRecovering" -> meters.gauge(Metric.SHARDS_RECOVERING, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);
             case "BraidCoordinatorMemoryLow" -> use(Metric.COORDINATOR_STATE, 71, Metric.COORDINATOR_BUDGET);
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);

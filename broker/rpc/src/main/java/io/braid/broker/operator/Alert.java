@@ -28,6 +28,7 @@ public enum Alert {
     COLLECTS_GARBAGE("BraidCollectsGarbage", false),
     STATE_FLUSH_BEHIND("BraidStateFlushBehind", false),
     OPEN_TRANSACTIONS_NEAR_LIMIT("BraidOpenTransactionsNearLimit", false),
+    SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),
     COORDINATOR_NOT_LOADED("BraidCoordinatorNotLoaded", true),
