@@ -7,7 +7,6 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.DirectoryState;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
-import io.braid.log.files.Preallocation;
 import io.braid.log.index.CorruptIndexException;
 import io.braid.log.index.PackedIndexWriter;
 import io.braid.log.index.SegmentIndexWriter;
@@ -298,25 +297,18 @@ final class MaintenanceLanes {
         }
     }
 
-    /** Rebuilds a corrupt index file, or marks the index as lost if that fails. */
+    /** Rebuilds a corrupt index file. Until that succeeds, lookups fail instead of skipping the segment's records. */
     private void repairIndex(Segment segment, SegmentSet segments, int logTag) throws IOException {
-        Path index = LogFiles.index(segment.file().path());
-        String outcome;
         try {
             IndexRepair.rebuild(segment, segments, logTag);
-            segment.onIndexRebuilt();
-            outcome = "corrupt index rebuilt from its segment";
-        } catch (CorruptIndexException e) {
-            throw e; // an older segment's index is corrupt and is repaired first
-        } catch (IOException | RuntimeException e) {
-            if (e instanceof IOException io && Preallocation.isNoSpace(io)) {
-                throw e;
-            }
-            segment.onIndexLost();
-            outcome = "corrupt index cannot be rebuilt: " + e;
+        } catch (IOException e) {
+            throw segment.isDropped() ? segment.deleted() : e;
         }
+        segment.onIndexRebuilt();
         searchAgain = true;
-        events.onCorruption(shard, segment.firstLsn(), segment.firstLsn(), index, 0, outcome);
+        Path index = LogFiles.index(segment.file().path());
+        events.onCorruption(
+                shard, segment.firstLsn(), segment.firstLsn(), index, 0, "corrupt index rebuilt from its segment");
     }
 
     /** Writes a rolled segment's index and moves its file out of Chronicle's directory. */

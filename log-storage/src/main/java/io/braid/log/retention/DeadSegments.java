@@ -50,7 +50,6 @@ public final class DeadSegments {
         try (TableReader partitions = tables.reader()) {
             for (Segment segment : segments.all()) {
                 if (segment.isSealed()
-                        && segment.indexHealth() != Segment.IndexHealth.LOST
                         && !segment.isMerging()
                         && !segment.isDropped()
                         && segment.endLsn() <= Math.min(lsn, checkpointLsn)

@@ -75,9 +75,7 @@ public final class Segment {
     public enum IndexHealth {
         GOOD,
         /** A lookup found corruption, and the index will be rebuilt. */
-        CORRUPT,
-        /** The index cannot be rebuilt, and lookups skip the segment. */
-        LOST
+        CORRUPT
     }
 
     /** The state that a rolled segment keeps until its index file is written. */
@@ -282,9 +280,7 @@ public final class Segment {
     }
 
     private void onIndexCorrupt() {
-        if (indexHealth == IndexHealth.GOOD) {
-            indexHealth = IndexHealth.CORRUPT;
-        }
+        indexHealth = IndexHealth.CORRUPT;
     }
 
     public IndexHealth indexHealth() {
@@ -298,11 +294,6 @@ public final class Segment {
             index = null;
         }
         indexHealth = IndexHealth.GOOD;
-    }
-
-    /** Marks the index as impossible to rebuild. */
-    public void onIndexLost() {
-        indexHealth = IndexHealth.LOST;
     }
 
     public SegmentDeletedException deleted() {

@@ -110,7 +110,7 @@ public final class SegmentList implements SegmentIndexes {
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         Segment segment = get(ordinal);
-        if (segment == null || !segment.isSealed() || segment.indexHealth() == Segment.IndexHealth.LOST) {
+        if (segment == null || !segment.isSealed()) {
             return Optional.empty();
         }
         try {

@@ -47,6 +47,13 @@ class LogSimulationTest {
                         "snapshots installed");
     }
 
+    @Test
+    void ioErrorDuringAnIndexRebuildHidesNoRecords() {
+        Outcome outcome = run(5091);
+        assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        assertThat(outcome.tally()).containsKeys("I/O errors", "files corrupted");
+    }
+
     /** The fingerprint covers every line of the trace, and thus the checksum of every write. */
     @Test
     void seedGivesTheSameTraceInAnotherJvm() throws IOException {
