@@ -48,6 +48,8 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <error-prone.version>2.42.0</error-prone.version>
+    <google-protos.version>2.85.0</google-protos.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jqwik.version>1.9.3</jqwik.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
@@ -183,6 +185,16 @@
           <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
           <exclusion><groupId>com.palantir.javapoet</groupId><artifactId>javapoet</artifactId></exclusion>
           <exclusion><groupId>com.squareup</groupId><artifactId>kotlinpoet-jvm</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${google-protos.version}</version></dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+        <exclusions>
+          <!-- Schemas and payloads are never YAML. -->
+          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
         </exclusions>
       </dependency>
       <!-- The SDK's asynchronous HTTP client needs Netty 4.1. -->

@@ -17,12 +17,12 @@
     <module>shard</module>
     <module>security</module>
     <module>coordinator</module>
+    <module>schema</module>
     <module>api</module>
     <module>queue</module>
     <module>archive</module>
     <module>gateway</module>
     <module>mirror</module>
-    <module>schema</module>
     <module>http</module>
     <module>node</module>
   </modules>

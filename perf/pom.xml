@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

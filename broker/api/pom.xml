@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-shard</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-security</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>
     <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>

@@ -8,10 +8,11 @@
   </parent>
   <artifactId>braid-broker-schema</artifactId>
   <name>Braid :: broker :: schema</name>
-  <description>Decodes Avro, Protobuf and JSON Schema records through a schema registry</description>
+  <description>The schema registry, and the formats Avro, Protobuf and JSON Schema</description>
 
   <dependencies>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-rpc</artifactId></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-controller-quorum</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- The JVM loads each format's library when the first schema of that format arrives. -->
@@ -19,6 +20,9 @@
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId></dependency>
+    <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
   </dependencies>
 
   <build>
