@@ -122,8 +122,7 @@ public final class TopicConfigs {
                 continue;
             }
             List<Synonym> synonyms = synonyms(key, own, rules, dynamic);
-            // Tools copy the listed keys to Kafka, which rejects this one.
-            if (key.equals(TopicKeys.RETENTION_PAUSED) && synonyms.get(0).source() == ConfigSource.DEFAULT) {
+            if (TopicKeys.LISTED_IF_SET.contains(key) && synonyms.get(0).source() == ConfigSource.DEFAULT) {
                 continue;
             }
             ConfigEntry entry = ConfigEntry.of(key, key.equals(TopicKeys.VIEW_OF), synonyms);
@@ -160,7 +159,14 @@ public final class TopicConfigs {
                 compaction(overrides, dynamic),
                 tiered,
                 tiered ? LocalRetention.TIME.limit(value) : -1,
-                tiered ? LocalRetention.SIZE.limit(value) : -1);
+                tiered ? LocalRetention.SIZE.limit(value) : -1,
+                schema(RecordPart.KEY, overrides, dynamic),
+                schema(RecordPart.VALUE, overrides, dynamic));
+    }
+
+    private TopicSettings.Schema schema(RecordPart part, Map<String, String> overrides, DynamicConfigs dynamic) {
+        return new TopicSettings.Schema(
+                part, part.configuredSubject(overrides), effective(part.validationKey(), overrides, dynamic));
     }
 
     private TopicCompaction compaction(Map<String, String> overrides, DynamicConfigs dynamic) {

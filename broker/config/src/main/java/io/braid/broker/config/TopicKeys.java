@@ -160,10 +160,22 @@ public final class TopicKeys {
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
     static final Set<ConfigKey<?>> VIEW_KEYS = Set.of(VIEW_OF, VIEW_RECORDS);
 
+    /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
+    static final Set<ConfigKey<?>> LISTED_IF_SET = Set.of(
+            RETENTION_PAUSED,
+            RecordPart.KEY.subjectKey(),
+            RecordPart.KEY.validationKey(),
+            RecordPart.VALUE.subjectKey(),
+            RecordPart.VALUE.validationKey());
+
     /** The keys that Kafka 4.3 rejects: Braid's own, and those of later Kafka releases. */
     public static final Set<String> UNKNOWN_TO_KAFKA = Set.of(
             VIEW_OF.name(),
             VIEW_RECORDS.name(),
+            RecordPart.KEY.subjectKey().name(),
+            RecordPart.KEY.validationKey().name(),
+            RecordPart.VALUE.subjectKey().name(),
+            RecordPart.VALUE.validationKey().name(),
             MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
             "remote.copy.lag.ms",
             "remote.copy.lag.bytes",
@@ -191,6 +203,13 @@ public final class TopicKeys {
                     TIMESTAMP_TYPE,
                     TIMESTAMP_BEFORE_MAX_MS,
                     TIMESTAMP_AFTER_MAX_MS)
+            .section(
+                    "Schemas",
+                    "See [schema validation](../guides/validation.md). These keys are listed only where they are set.",
+                    RecordPart.KEY.subjectKey(),
+                    RecordPart.KEY.validationKey(),
+                    RecordPart.VALUE.subjectKey(),
+                    RecordPart.VALUE.validationKey())
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
             .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)

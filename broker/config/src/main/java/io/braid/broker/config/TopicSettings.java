@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.log.compact.TopicCompaction;
+import java.util.Optional;
 
 /**
  * The effective settings of one topic that the data path uses. Immutable.
@@ -37,4 +38,10 @@ public record TopicSettings(
         TopicCompaction compaction,
         boolean tiered,
         long localRetentionMs,
-        long localRetentionBytes) {}
+        long localRetentionBytes,
+        Schema keySchema,
+        Schema valueSchema) {
+
+    /** The schema settings for keys or for values. An empty subject selects the topic's default subject. */
+    public record Schema(RecordPart part, Optional<String> subject, SchemaValidation validation) {}
+}

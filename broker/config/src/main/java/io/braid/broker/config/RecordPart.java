@@ -1,0 +1,85 @@
+package io.braid.broker.config;
+
+import static io.braid.broker.config.ConfigKey.key;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import java.util.Map;
+import java.util.Optional;
+
+/** The key or the value of a record, with the topic keys that select its subject and its validation. */
+public enum RecordPart {
+    KEY("key"),
+    VALUE("value");
+
+    private final String label;
+
+    @SuppressWarnings("ImmutableEnumChecker") // ConfigKey is immutable
+    private final ConfigKey<String> subjectKey;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final ConfigKey<SchemaValidation> validationKey;
+
+    RecordPart(String label) {
+        this.label = label;
+        subjectKey = key(
+                label + ".schema.subject",
+                ConfigType.of(ConfigType.Wire.STRING, "a subject name of up to 255 characters", text -> {
+                    ConfigType.require(text.length() <= 255 && text.chars().noneMatch(Character::isISOControl));
+                    return text;
+                }),
+                "",
+                "",
+                "The subject that holds the schemas of record " + label + "s. `TOPIC-" + label
+                        + "` is the default, and otherwise becomes an alias for this subject.");
+        validationKey = key(
+                label + ".schema.validation",
+                ConfigType.oneOf(SchemaValidation.class),
+                "none",
+                "",
+                "The validation of record " + label + "s. With `id`, each " + label + " must name a version of the"
+                        + " subject. With `payload`, its data must match the schema.");
+    }
+
+    /** Returns "key" or "value". */
+    public String label() {
+        return label;
+    }
+
+    public ConfigKey<String> subjectKey() {
+        return subjectKey;
+    }
+
+    public ConfigKey<SchemaValidation> validationKey() {
+        return validationKey;
+    }
+
+    /** Returns the subject that serializers derive from a topic's name, such as {@code orders-value}. */
+    public String defaultSubject(String topic) {
+        return topic + "-" + label;
+    }
+
+    /** Returns the topic of which {@code subject} is the {@link #defaultSubject}, if it has this part's suffix. */
+    public Optional<String> topicOf(String subject) {
+        int length = subject.length() - label.length() - 1;
+        return length > 0 && subject.endsWith("-" + label)
+                ? Optional.of(subject.substring(0, length))
+                : Optional.empty();
+    }
+
+    /** Returns the subject that the settings of a topic or rule name. */
+    public Optional<String> configuredSubject(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get(subjectKey.name()))
+                .map(String::trim)
+                .filter(subject -> !subject.isEmpty());
+    }
+
+    /**
+     * Returns the subject that a topic or its rules name. The topic need not exist. The result is never resolved again
+     * as an alias. May read a topic file.
+     */
+    public Optional<String> configuredSubject(ClusterImage image, String topic) {
+        return configuredSubject(image.topic(topic).map(image::settings).orElseGet(() -> image.prefixRules()
+                .settings(topic, Configs.EMPTY)));
+    }
+}
