@@ -46,7 +46,12 @@ public final class ClientPattern {
         return pattern.matches(input);
     }
 
-    int instructions() {
+    /** Returns whether any part of the string matches. */
+    public boolean occursIn(String input) {
+        return pattern.matcher(input).find();
+    }
+
+    public int instructions() {
         return pattern.programSize();
     }
 }

@@ -50,6 +50,8 @@ public final class ProcessLogging extends ContextAwareBase implements Configurat
             // This logs every attempt to reach a voter that is down; the node reports that once.
             Map.entry("org.apache.ratis.grpc.server.GrpcLogAppender", Level.ERROR),
             Map.entry("org.apache.ratis.thirdparty", Level.WARN),
+            // Avro warns about the attributes of schemas that clients send.
+            Map.entry("org.apache.avro", Level.ERROR),
             Map.entry("io.grpc", Level.WARN),
             Map.entry("io.netty", Level.WARN),
             Map.entry("net.openhft", Level.WARN),

@@ -1,169 +1,117 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.EOFException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
-import org.apache.avro.LogicalTypes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
-import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
-/**
- * Decodes Avro to plain JSON: unions are not wrapped, bytes are base64, and logical types are readable.
- *
- * <p>It streams from Avro's decoder, because Avro's generic reader allocates by the lengths that a record declares.
- * Every value adds to the output, so the output limit also bounds the work.
- */
+/** An Avro schema. Serializers write a payload of the type {@code bytes} without its length. Immutable. */
 final class AvroCodec implements Codec {
-    private static final int MAX_DECIMAL_BYTES = 128;
-    private static final int UUID_BYTES = 16;
+    /** The attributes that Avro already prints in a fixed order. */
+    private static final Set<String> ORDERED = Set.of(
+            "type", "name", "namespace", "doc", "fields", "symbols", "items", "values", "size", "default", "order");
 
     private final Schema root;
+    private final List<Schema> referenced;
+    private final Names names = new Names();
 
-    AvroCodec(SchemaText text) {
-        Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-        text.references().values().forEach(parser::parse);
-        this.root = parser.parse(text.text());
+    AvroCodec(String text, Map<String, String> references) throws IOException {
+        ParsingCost cost = new ParsingCost();
+        cost.add(JsonTrees.schema(text));
+        Schema.Parser parser = new Schema.Parser(names).setValidateDefaults(false);
+        for (String reference : references.values().stream().distinct().toList()) {
+            cost.add(JsonTrees.schema(reference));
+            parser.parseInternal(reference); // parse() would resolve all earlier references again
+        }
+        this.referenced = List.copyOf(parser.getTypes().values());
+        try {
+            this.root = parser.parse(text);
+        } catch (NullPointerException e) { // Avro's result for an unknown top-level name, and for some non-strings
+            throw new SchemaException("the schema names an undefined type, or an attribute is not a string", e);
+        }
+    }
+
+    /** Records an invalid name instead of failing, because other registries have accepted such names. */
+    private static final class Names implements NameValidator {
+        private Result result = OK;
+
+        @Override
+        public Result validate(String name) {
+            result = result.isOK() ? UTF_VALIDATOR.validate(name) : result;
+            return OK;
+        }
+    }
+
+    /** Avro's parser traverses the schema once for each record type, and copies the namespace into every name. */
+    private static final class ParsingCost {
+        private long values;
+        private int records;
+        private int longestName;
+
+        void add(JsonNode node) throws SchemaException {
+            values++;
+            records += node.has("fields") ? 1 : 0;
+            longestName = Math.max(
+                    longestName,
+                    node.path("name").asText().length()
+                            + node.path("namespace").asText().length());
+            if (values * (records + longestName) > SchemaLimits.MAX_AVRO_PARSING_STEPS) {
+                throw new SchemaException("the schema is too complex; use fewer record types or shorter names");
+            }
+            for (JsonNode child : node) {
+                add(child);
+            }
+        }
+    }
+
+    @Override
+    public void verify() throws SchemaException {
+        if (!names.result.isOK()) {
+            throw new SchemaException("the schema has an invalid name: " + names.result.getErrors());
+        }
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // no other method prints referenced types by name
+    public String text(boolean normalize) throws IOException {
+        String text = root.toString(referenced, false);
+        Comparator<String> order = Comparator.comparing(key -> ORDERED.contains(key) ? "" : key);
+        return normalize ? JsonTrees.sorted(JsonTrees.schema(text), order).toString() : text;
+    }
+
+    @Override
+    public List<String> incompatibilities(Codec writer, WorkBudget budget) throws IOException {
+        return AvroCompatibility.check(root, ((AvroCodec) writer).root, budget);
+    }
+
+    @Override
+    public void validate(ByteBuffer payload, Optional<ByteBuffer> headerRest, WorkBudget budget) throws IOException {
+        if (root.getType() != Schema.Type.BYTES) {
+            new AvroValidator(payload, budget).validate(root);
+        }
+    }
+
+    @Override
+    public byte[] encode(String json, Optional<String> messageType) throws IOException {
+        byte[] payload = AvroEncoder.encode(root, JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
+        return root.getType() == Schema.Type.BYTES
+                ? DecoderFactory.get()
+                        .binaryDecoder(payload, null)
+                        .readBytes(null)
+                        .array()
+                : payload;
     }
 
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
-        byte[] payload = data.payloadBytes();
-        if (root.getType() == Schema.Type.BYTES) { // serializers write such a payload without its length
-            writeBytes(root, payload, out);
-            return;
-        }
-        BinaryDecoder in = DecoderFactory.get().binaryDecoder(payload, null);
-        try {
-            new Walk(in, out, payload.length).value(root);
-        } catch (EOFException e) {
-            throw new DecodingException("the payload ends too early for the schema", e);
-        }
-        if (!in.isEnd()) {
-            throw new DecodingException("the payload is longer than the schema describes");
-        }
-    }
-
-    /** The traversal of one payload. */
-    private record Walk(BinaryDecoder in, JsonGenerator out, int payloadBytes) {
-        void value(Schema schema) throws IOException {
-            if (out.getOutputContext().getNestingDepth() > SchemaLimits.MAX_DEPTH) {
-                throw DecodingException.tooDeep();
-            }
-            switch (schema.getType()) {
-                case RECORD -> {
-                    out.writeStartObject();
-                    for (Schema.Field field : schema.getFields()) {
-                        out.writeFieldName(field.name());
-                        value(field.schema());
-                    }
-                    out.writeEndObject();
-                }
-                case ARRAY -> array(schema.getElementType());
-                case MAP -> map(schema.getValueType());
-                case UNION -> value(choose(schema.getTypes()));
-                case ENUM -> out.writeString(choose(schema.getEnumSymbols()));
-                case STRING -> out.writeString(string());
-                case BYTES -> writeBytes(schema, bytes(in.readLong()), out);
-                case FIXED -> writeBytes(schema, bytes(schema.getFixedSize()), out);
-                case INT -> writeInteger(schema, in.readInt(), out);
-                case LONG -> writeInteger(schema, in.readLong(), out);
-                case FLOAT -> out.writeNumber(in.readFloat());
-                case DOUBLE -> out.writeNumber(in.readDouble());
-                case BOOLEAN -> out.writeBoolean(in.readBoolean());
-                case NULL -> out.writeNull();
-            }
-        }
-
-        private void array(Schema elements) throws IOException {
-            out.writeStartArray();
-            for (long left = in.readArrayStart(); left > 0; left = left > 1 ? left - 1 : in.arrayNext()) {
-                value(elements);
-            }
-            out.writeEndArray();
-        }
-
-        private void map(Schema values) throws IOException {
-            out.writeStartObject();
-            for (long left = in.readMapStart(); left > 0; left = left > 1 ? left - 1 : in.mapNext()) {
-                out.writeFieldName(string());
-                value(values);
-            }
-            out.writeEndObject();
-        }
-
-        private <T> T choose(List<T> choices) throws IOException {
-            int index = in.readInt();
-            if (index < 0 || index >= choices.size()) {
-                throw new DecodingException("the payload selects a union branch or enum symbol that the schema lacks");
-            }
-            return choices.get(index);
-        }
-
-        private String string() throws IOException {
-            return new String(bytes(in.readLong()), StandardCharsets.UTF_8);
-        }
-
-        private byte[] bytes(long length) throws IOException {
-            if (length < 0 || length > payloadBytes) {
-                throw new EOFException();
-            }
-            byte[] bytes = new byte[(int) length];
-            in.readFixed(bytes);
-            return bytes;
-        }
-    }
-
-    private static void writeBytes(Schema schema, byte[] bytes, JsonGenerator out) throws IOException {
-        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
-                && bytes.length > 0
-                && bytes.length <= MAX_DECIMAL_BYTES) {
-            out.writeNumber(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
-        } else if (logicalName(schema).equals("uuid") && bytes.length == UUID_BYTES) {
-            ByteBuffer halves = ByteBuffer.wrap(bytes);
-            out.writeString(new UUID(halves.getLong(), halves.getLong()).toString());
-        } else {
-            out.writeBinary(bytes);
-        }
-    }
-
-    private static void writeInteger(Schema schema, long value, JsonGenerator out) throws IOException {
-        String type = logicalName(schema);
-        ChronoUnit unit = type.endsWith("-millis")
-                ? ChronoUnit.MILLIS
-                : type.endsWith("-micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
-        if (type.equals("date")) {
-            out.writeString(LocalDate.ofEpochDay(value).toString());
-        } else if (type.startsWith("time-")
-                && value >= 0
-                && value < Duration.ofDays(1).dividedBy(unit.getDuration())) {
-            out.writeString(DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(value, unit)));
-        } else if (type.startsWith("timestamp-")) {
-            out.writeString(Instant.EPOCH.plus(value, unit).toString());
-        } else if (type.startsWith("local-timestamp-")) {
-            out.writeString(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
-                    LocalDateTime.ofInstant(Instant.EPOCH.plus(value, unit), ZoneOffset.UTC)));
-        } else {
-            out.writeNumber(value);
-        }
-    }
-
-    private static String logicalName(Schema schema) {
-        return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
+        AvroDecoder.decode(root, data.payloadBytes(), out);
     }
 }

@@ -8,13 +8,17 @@ final class BoundedText extends Writer {
     private final int maxChars;
 
     BoundedText(Encoded data) {
-        this.maxChars = SchemaLimits.maxJsonChars(data.payload().remaining());
+        this(SchemaLimits.maxJsonChars(data.payload().remaining()));
+    }
+
+    BoundedText(int maxChars) {
+        this.maxChars = maxChars;
     }
 
     @Override
-    public void write(char[] chars, int offset, int length) throws DecodingException {
+    public void write(char[] chars, int offset, int length) throws SchemaException {
         if (length > maxChars - text.length()) {
-            throw new DecodingException("the decoded data would exceed " + maxChars + " characters");
+            throw new SchemaException("the decoded data would exceed " + maxChars + " characters");
         }
         text.append(chars, offset, length);
     }

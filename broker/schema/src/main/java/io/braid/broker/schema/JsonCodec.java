@@ -5,15 +5,97 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Decodes JSON Schema records. Their payload is already JSON, so it is compacted but not validated against the schema. */
+/**
+ * A JSON Schema. Its payloads are already JSON, so decoding only compacts them, and works even if the schema does not
+ * compile. Immutable.
+ */
 final class JsonCodec implements Codec {
     /** Has no shared table of field names, which would retain the names found in records. */
     static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
+
+    private static final int REPLACEMENT_CHARACTER = 0xfffd;
+
+    private final String text;
+    private final CompiledJsonSchema compiled; // null after a failure
+    private final String failure;
+
+    JsonCodec(String text, Map<String, String> references) {
+        CompiledJsonSchema schema = null;
+        String reason = "";
+        try {
+            schema = SchemaFormat.JSON.guard(() -> new CompiledJsonSchema(text, references));
+        } catch (SchemaException e) {
+            reason = e.getMessage();
+        }
+        this.text = text;
+        this.compiled = schema;
+        this.failure = reason;
+    }
+
+    private CompiledJsonSchema compiled() throws SchemaException {
+        if (compiled == null) {
+            throw new SchemaException(failure);
+        }
+        return compiled;
+    }
+
+    @Override
+    public void verify() throws IOException {
+        compiled().verify();
+    }
+
+    @Override
+    public int expandedBytes() {
+        return compiled == null ? 0 : compiled.expandedBytes();
+    }
+
+    @Override
+    public String text(boolean normalize) throws IOException {
+        JsonNode tree = JsonTrees.schema(text);
+        return (normalize ? JsonTrees.sorted(tree, Comparator.naturalOrder()) : tree).toString();
+    }
+
+    @Override
+    public List<String> incompatibilities(Codec writer, WorkBudget budget) throws IOException {
+        return JsonCompatibility.check(compiled(), ((JsonCodec) writer).compiled(), budget);
+    }
+
+    @Override
+    public void validate(ByteBuffer payload, Optional<ByteBuffer> headerRest, WorkBudget budget) throws IOException {
+        SchemaLimits.checkEncodedSize(payload.remaining());
+        byte[] bytes = new byte[payload.remaining()];
+        payload.get(payload.position(), bytes);
+        String json = new String(bytes, StandardCharsets.UTF_8);
+        if (json.indexOf(REPLACEMENT_CHARACTER) >= 0 && !Arrays.equals(bytes, json.getBytes(StandardCharsets.UTF_8))) {
+            throw new SchemaException("the payload is not valid UTF-8");
+        }
+        JsonEvaluation.validate(compiled().root(), JsonTrees.payload(json), budget);
+    }
+
+    @Override
+    public byte[] encode(String json, Optional<String> messageType) throws IOException {
+        JsonEvaluation.validate(compiled().root(), JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
+        StringWriter compact = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(compact)) {
+            copy(json, out);
+        }
+        byte[] payload = compact.toString().getBytes(StandardCharsets.UTF_8);
+        SchemaLimits.checkEncodedSize(payload.length);
+        return payload;
+    }
 
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
@@ -26,9 +108,9 @@ final class JsonCodec implements Codec {
             do {
                 JsonToken token = in.nextToken();
                 if (token == null) {
-                    throw new DecodingException("the payload is empty");
+                    throw new SchemaException("the payload is empty");
                 } else if (in.getParsingContext().getNestingDepth() > SchemaLimits.MAX_DEPTH) {
-                    throw DecodingException.tooDeep();
+                    throw SchemaException.tooDeep();
                 } else if (token.isNumeric()) {
                     out.writeNumber(in.getText());
                 } else {
@@ -36,10 +118,10 @@ final class JsonCodec implements Codec {
                 }
             } while (!in.getParsingContext().inRoot());
             if (in.nextToken() != null) {
-                throw new DecodingException("the payload has more than one JSON value");
+                throw new SchemaException("the payload has more than one JSON value");
             }
         } catch (JsonProcessingException e) {
-            throw new DecodingException("the payload is not valid JSON", e);
+            throw new SchemaException("the payload is not valid JSON", e);
         }
     }
 }

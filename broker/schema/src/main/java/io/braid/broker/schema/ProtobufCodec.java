@@ -1,100 +1,184 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.AnyProto;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DurationProto;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.EmptyProto;
-import com.google.protobuf.FieldMaskProto;
-import com.google.protobuf.StructProto;
-import com.google.protobuf.TimestampProto;
+import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.TypeRegistry;
-import com.google.protobuf.WrappersProto;
 import com.google.protobuf.util.JsonFormat;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Decodes Protobuf to its standard JSON mapping, with the field names of the schema and with default values. */
+/** A Protobuf schema. Its JSON is the standard mapping, with the field names of the schema and with default values. */
 final class ProtobufCodec implements Codec {
-    /** The files that schemas may import without a reference, because registries have them built in. */
-    private static final List<FileDescriptor> BUILT_IN = List.of(
-            AnyProto.getDescriptor(),
-            DurationProto.getDescriptor(),
-            EmptyProto.getDescriptor(),
-            FieldMaskProto.getDescriptor(),
-            StructProto.getDescriptor(),
-            TimestampProto.getDescriptor(),
-            WrappersProto.getDescriptor(),
-            builtIn("confluent.type", "Decimal", "bytes value = 1; uint32 precision = 2; int32 scale = 3;"),
-            builtIn("google.type", "Date", "int32 year = 1; int32 month = 2; int32 day = 3;"),
-            builtIn(
-                    "google.type",
-                    "TimeOfDay",
-                    "int32 hours = 1; int32 minutes = 2; int32 seconds = 3; int32 nanos = 4;"),
-            builtIn("google.type", "Money", "string currency_code = 1; int64 units = 2; int32 nanos = 3;"),
-            builtIn("google.type", "LatLng", "double latitude = 1; double longitude = 2;"));
+    private static final String ROOT_NAME = "schema";
 
+    private final String source;
+    private final Map<String, String> references;
+    private final Map<String, FileDescriptor> imports = new LinkedHashMap<>(ProtoImports.BUILT_IN);
+    private final ProtoFile file;
     private final FileDescriptor root;
-    private final TypeRegistry types;
-    private final JsonFormat.Printer printer;
+    private final ProtobufValidator validator;
+    /** The types that an Any can hold. Null until JSON is converted. */
+    private volatile TypeRegistry types;
 
-    ProtobufCodec(SchemaText text) throws IOException {
-        List<FileDescriptor> files = new ArrayList<>(BUILT_IN);
-        for (Map.Entry<String, String> reference : text.references().entrySet()) {
-            files.removeIf(file -> file.getName().equals(reference.getKey()));
-            files.add(build(reference.getKey(), reference.getValue(), files));
+    private final int maxOneofs;
+
+    ProtobufCodec(String text, Map<String, String> references) throws IOException {
+        ProtoLimits limits = new ProtoLimits();
+        for (Map.Entry<String, String> reference : references.entrySet()) {
+            String name = reference.getKey();
+            if (!name.equals(DescriptorProtos.getDescriptor().getName())) { // options must extend the library's types
+                imports.put(name, new ProtoFile(name, reference.getValue(), imports, limits).descriptor());
+            }
         }
-        this.root = build("schema", text.text(), files);
-        this.types = TypeRegistry.newBuilder().add(root.getMessageTypes()).build(); // includes the imports
-        this.printer = JsonFormat.printer()
-                .usingTypeRegistry(types)
-                .preservingProtoFieldNames()
-                .alwaysPrintFieldsWithNoPresence()
-                .omittingInsignificantWhitespace();
+        this.references = new LinkedHashMap<>(references);
+        source = text;
+        file = new ProtoFile(ROOT_NAME, text, imports, limits);
+        root = file.descriptor();
+        validator = new ProtobufValidator(root);
+        maxOneofs = messages().mapToInt(type -> type.getOneofs().size()).max().orElse(0);
     }
 
-    private static FileDescriptor builtIn(String in, String message, String fields) {
-        String name = in.replace('.', '/') + "/" + message.toLowerCase(Locale.ROOT) + ".proto";
-        String text = "syntax = \"proto3\"; package %s; message %s { %s }".formatted(in, message, fields);
-        try {
-            return build(name, text, List.of());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private Stream<Descriptor> messages() {
+        return Stream.concat(Stream.of(root), imports.values().stream()).flatMap(ProtoFile::messages);
     }
 
-    private static FileDescriptor build(String name, String text, List<FileDescriptor> imports) throws IOException {
-        try {
-            return FileDescriptor.buildFrom(ProtoSource.parse(name, text), imports.toArray(FileDescriptor[]::new));
-        } catch (DescriptorValidationException e) {
-            throw new DecodingException(e.getMessage(), e);
+    @Override
+    public void verify() throws IOException {
+        if (source.isBlank()) {
+            throw new SchemaException("the schema is empty");
         }
+        file.verify();
+        var unused = ProtoFile.isDescriptor(source) ? text(false) : identity(false); // both have their own limits
+    }
+
+    /** Returns text as it was written, with its comments. Only descriptors and normalized schemas are printed. */
+    @Override
+    public String text(boolean normalize) throws IOException {
+        if (!ProtoFile.isDescriptor(source)
+                && (!normalize || !file.undefinedOptions().isEmpty())) {
+            return source;
+        }
+        String text = new ProtoPrinter(root, normalize, true).print();
+        // A registry stores this text, so it must be within the limits and have the same meaning.
+        if (!SchemaFormat.PROTOBUF
+                .parseStored(text, references)
+                .identity(normalize)
+                .equals(identity(normalize))) {
+            throw new SchemaException("the schema cannot be printed; register its .proto file without normalization");
+        }
+        return text;
+    }
+
+    @Override
+    public String identity(boolean normalize) throws IOException {
+        return new ProtoPrinter(root, normalize, false).print()
+                + file.undefinedOptions().stream().sorted().collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public String serialized() {
+        return Base64.getEncoder().encodeToString(file.resolved().toByteArray());
+    }
+
+    @Override
+    public List<String> incompatibilities(Codec writer, WorkBudget budget) throws IOException {
+        return new ProtobufCompatibility().compare(root, ((ProtobufCodec) writer).root, budget);
+    }
+
+    @Override
+    public void validate(ByteBuffer payload, Optional<ByteBuffer> headerRest, WorkBudget budget) throws IOException {
+        CodedInputStream in = stream(payload);
+        validator.message(in, messageType(headerRest.isPresent() ? stream(headerRest.get()) : in), 0, 1, budget);
+    }
+
+    @Override
+    public byte[] encode(String json, Optional<String> messageType) throws IOException {
+        Descriptor type = messageType.isPresent() ? named(messageType.get()) : choose(root.getMessageTypes(), 0);
+        size().checkJson(json, maxOneofs);
+        DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+        JsonFormat.parser().usingTypeRegistry(types()).merge(json, message);
+        List<Integer> indexes = new ArrayList<>();
+        for (Descriptor level = type; level != null; level = level.getContainingType()) {
+            indexes.add(0, level.getIndex());
+        }
+        if (!indexes.equals(List.of(0))) {
+            indexes.add(0, indexes.size());
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        for (int index : indexes) {
+            out.writeSInt32NoTag(index);
+        }
+        message.build().writeTo(out);
+        out.flush();
+        return bytes.toByteArray();
+    }
+
+    /** Finds a type by its name, with or without the package. */
+    private Descriptor named(String name) throws SchemaException {
+        List<Descriptor> all = ProtoFile.messages(root)
+                .filter(type -> !ProtoFile.isMapEntry(type))
+                .toList();
+        List<String> names = all.stream().map(Descriptor::getFullName).toList();
+        int index = names.indexOf(names.contains(name) ? name : root.getPackage() + "." + name);
+        if (index < 0) {
+            throw new SchemaException("the schema has no message " + name + "; choose one of " + names);
+        }
+        return all.get(index);
     }
 
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
-        byte[] payload = data.payloadBytes();
-        CodedInputStream indexes = data.headerRest()
-                .map(rest -> CodedInputStream.newInstance(rest.duplicate()))
-                .orElseGet(() -> CodedInputStream.newInstance(payload));
-        Descriptor type = messageType(indexes);
-        int start = data.headerRest().isPresent() ? 0 : indexes.getTotalBytesRead();
-        new ProtobufSize(types).check(CodedInputStream.newInstance(payload, start, payload.length - start), type);
+        CodedInputStream in = stream(data.payload());
+        Descriptor type = messageType(
+                data.headerRest().isPresent() ? stream(data.headerRest().get()) : in);
+        ByteBuffer message = data.payload().slice().position(in.getTotalBytesRead());
+        size().check(in, type);
         BoundedText json = new BoundedText(data);
-        printer.appendTo(
-                DynamicMessage.newBuilder(type)
-                        .mergeFrom(payload, start, payload.length - start)
-                        .buildPartial(),
-                json);
+        JsonFormat.printer()
+                .usingTypeRegistry(types())
+                .preservingProtoFieldNames()
+                .alwaysPrintFieldsWithNoPresence()
+                .omittingInsignificantWhitespace()
+                .appendTo(
+                        DynamicMessage.newBuilder(type)
+                                .mergeFrom(ByteString.copyFrom(message))
+                                .buildPartial(),
+                        json);
         JsonCodec.copy(json.toString(), out); // removes the printer's HTML escapes
+    }
+
+    private TypeRegistry types() {
+        if (types == null) {
+            types = TypeRegistry.newBuilder().add(messages().toList()).build();
+        }
+        return types;
+    }
+
+    private ProtobufSize size() {
+        return new ProtobufSize(types(), ExtensionRegistry.getEmptyRegistry());
+    }
+
+    private static CodedInputStream stream(ByteBuffer bytes) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes.slice());
+        in.pushLimit(bytes.remaining()); // without a limit, a nested length may exceed a direct buffer
+        return in;
     }
 
     /** Reads a count and that many indexes, which lead through nested types. The count 0 selects the first type. */
@@ -107,9 +191,9 @@ final class ProtobufCodec implements Codec {
         return type;
     }
 
-    private static Descriptor choose(List<Descriptor> types, int index) throws DecodingException {
-        if (index < 0 || index >= types.size()) {
-            throw new DecodingException("the record selects a message type that the schema lacks");
+    private static Descriptor choose(List<Descriptor> types, int index) throws SchemaException {
+        if (index < 0 || index >= types.size() || ProtoFile.isMapEntry(types.get(index))) {
+            throw new SchemaException("the record selects a message type that the schema lacks");
         }
         return types.get(index);
     }

@@ -1,13 +1,18 @@
 package io.braid.broker.schema;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.io.Writer;
 
 /**
  * Estimates the heap that a message needs before it is parsed, because two bytes can become an object of several
@@ -20,9 +25,11 @@ final class ProtobufSize {
     private static final int PACKED_FACTOR = 12;
 
     private final TypeRegistry types;
+    private final ExtensionRegistry extensions;
     private long bytes;
 
-    ProtobufSize(TypeRegistry types) {
+    ProtobufSize(TypeRegistry types, ExtensionRegistry extensions) {
+        this.extensions = extensions;
         this.types = types;
     }
 
@@ -31,19 +38,36 @@ final class ProtobufSize {
         message(in, type, 1);
     }
 
+    /** Throws if the JSON of a message is too large or too deep. Also checks its syntax, as Protobuf's parser is lenient. */
+    void checkJson(String json, int maxOneofs) throws IOException {
+        try (JsonGenerator nowhere = JsonCodec.FACTORY.createGenerator(Writer.nullWriter());
+                JsonParser in = JsonCodec.FACTORY.createParser(json)) {
+            JsonCodec.copy(json, nowhere);
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                add(token.isStructStart() ? MESSAGE_BYTES + 4L * maxOneofs : 2 * FIELD_BYTES);
+            }
+        }
+    }
+
     private void message(CodedInputStream in, Descriptor type, int depth) throws IOException {
         if (depth > SchemaLimits.MAX_DEPTH) {
-            throw DecodingException.tooDeep();
+            throw SchemaException.tooDeep();
         }
         add(MESSAGE_BYTES + 4L * type.toProto().getOneofDeclCount());
         boolean isAny = type.getFullName().equals("google.protobuf.Any");
         String typeUrl = "";
         ByteString packed = ByteString.EMPTY;
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            FieldDescriptor field = field(type, WireFormat.getTagFieldNumber(tag));
             int wireType = WireFormat.getTagWireType(tag);
             boolean delimited = wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
-            if (isAny && delimited && field != null) {
+            if (wireType == WireFormat.WIRETYPE_END_GROUP) {
+                break; // the parser checks that it matches the start
+            } else if (wireType == WireFormat.WIRETYPE_START_GROUP
+                    && field != null
+                    && field.getType() == FieldDescriptor.Type.GROUP) {
+                message(in, field.getMessageType(), depth + 1);
+            } else if (isAny && delimited && field != null) {
                 ByteString content = in.readBytes();
                 add(2L * content.size());
                 typeUrl = field.getNumber() == Any.TYPE_URL_FIELD_NUMBER ? content.toStringUtf8() : typeUrl;
@@ -67,11 +91,16 @@ final class ProtobufSize {
         }
     }
 
-    private void add(long more) throws DecodingException {
+    private FieldDescriptor field(Descriptor type, int number) {
+        var extension = type.isExtendable() ? extensions.findImmutableExtensionByNumber(type, number) : null;
+        return extension == null ? type.findFieldByNumber(number) : extension.descriptor;
+    }
+
+    private void add(long more) throws SchemaException {
         bytes += more;
         if (bytes > SchemaLimits.MAX_MESSAGE_HEAP_BYTES) {
-            throw new DecodingException("the message would need more than "
-                    + (SchemaLimits.MAX_MESSAGE_HEAP_BYTES >> 20) + " MiB of memory");
+            throw new SchemaException("the message would need more than " + (SchemaLimits.MAX_MESSAGE_HEAP_BYTES >> 20)
+                    + " MiB of memory");
         }
     }
 }

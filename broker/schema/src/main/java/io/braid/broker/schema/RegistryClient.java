@@ -70,7 +70,7 @@ final class RegistryClient {
                     continue;
                 }
                 if (requested.size() > SchemaLimits.MAX_REFERENCES) {
-                    throw new DecodingException(
+                    throw new SchemaException(
                             "the schema has more than " + SchemaLimits.MAX_REFERENCES + " references");
                 }
                 String subject = reference.path("subject").asText();
@@ -115,18 +115,18 @@ final class RegistryClient {
             }
             sizeBytes += reply.body().size();
             if (sizeBytes > SchemaLimits.MAX_SCHEMA_BYTES) {
-                throw new DecodingException(
+                throw new SchemaException(
                         "the schema and its references exceed " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes");
             }
             String problem = "the response for " + what + " holds no schema; check the URL of the schema registry";
             try {
                 JsonNode response = JSON.readTree(reply.body().toByteArray());
                 if (!response.path("schema").isTextual()) {
-                    throw new DecodingException(problem);
+                    throw new SchemaException(problem);
                 }
                 return response;
             } catch (JsonProcessingException e) {
-                throw new DecodingException(problem, e);
+                throw new SchemaException(problem, e);
             }
         }
     }
@@ -183,8 +183,8 @@ final class RegistryClient {
                 e);
     }
 
-    private static DecodingException rejection(int status, String what) {
-        return new DecodingException(
+    private static SchemaException rejection(int status, String what) {
+        return new SchemaException(
                 switch (status) {
                     case HttpURLConnection.HTTP_NOT_FOUND -> "the schema registry does not have " + what;
                     case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->

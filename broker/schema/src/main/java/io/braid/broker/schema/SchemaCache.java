@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 final class SchemaCache {
     /** A parsed schema. Registries never change the schema of an id, so it does not expire. */
-    record Schema(String format, Codec codec, int sizeBytes) {}
+    record Schema(ParsedSchema parsed, int sizeBytes) {}
 
     /** A failed lookup, which is not repeated before {@code retryNs}. */
     record Failure(String reason, long retryNs) {}

@@ -1,11 +1,8 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -104,20 +101,14 @@ public final class SchemaRegistry {
         }
     }
 
-    private static SchemaCache.Schema parse(SchemaText text) throws DecodingException {
+    private static SchemaCache.Schema parse(SchemaText text) throws SchemaException {
         try {
-            Codec codec =
-                    switch (text.type()) {
-                        case "AVRO" -> new AvroCodec(text);
-                        case "PROTOBUF" -> new ProtobufCodec(text);
-                        case "JSON" -> new JsonCodec();
-                        default -> throw new DecodingException("its type is not AVRO, PROTOBUF or JSON");
-                    };
-            return new SchemaCache.Schema(text.type().toLowerCase(Locale.ROOT), codec, text.sizeBytes());
-        } catch (IOException | RuntimeException | StackOverflowError e) {
-            throw new DecodingException("cannot parse the schema: " + reason(e), e);
-        } catch (LinkageError e) { // an application that embeds a node can replace the libraries
-            throw new DecodingException("the class path has no compatible " + text.type() + " library: " + e, e);
+            ParsedSchema parsed = SchemaFormat.named(text.type())
+                    .orElseThrow(() -> new SchemaException("its type is not AVRO, PROTOBUF or JSON"))
+                    .parseStored(text.text(), text.references());
+            return new SchemaCache.Schema(parsed, Math.max(text.sizeBytes(), parsed.sizeBytes()));
+        } catch (SchemaException e) {
+            throw new SchemaException("cannot parse the schema: " + e.getMessage(), e);
         }
     }
 
@@ -134,29 +125,11 @@ public final class SchemaRegistry {
                 return Decoded.failed(data.schema(), Optional.empty(), reason);
             }
         }
+        String format = schema.parsed().format().lowerCaseName();
         try {
-            return Decoded.of(data.schema(), schema.format(), toJson(schema.codec(), data));
-        } catch (IOException | RuntimeException | StackOverflowError e) {
-            return Decoded.failed(data.schema(), Optional.of(schema.format()), reason(e));
+            return Decoded.of(data.schema(), format, schema.parsed().decode(data));
+        } catch (SchemaException e) {
+            return Decoded.failed(data.schema(), Optional.of(format), e.getMessage());
         }
-    }
-
-    private static String toJson(Codec codec, Encoded data) throws IOException {
-        if (data.payload().remaining() > SchemaLimits.MAX_ENCODED_BYTES) {
-            throw new DecodingException("the payload exceeds " + SchemaLimits.MAX_ENCODED_BYTES + " bytes");
-        }
-        BoundedText json = new BoundedText(data);
-        try (JsonGenerator out = JsonCodec.FACTORY.createGenerator(json)) {
-            codec.write(data, out);
-        }
-        // Replaces unpaired surrogates, which JSON can escape but UTF-8 cannot encode.
-        return new String(json.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-    }
-
-    private static String reason(Throwable e) {
-        if (e instanceof StackOverflowError) {
-            return "it is nested too deeply";
-        }
-        return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     }
 }

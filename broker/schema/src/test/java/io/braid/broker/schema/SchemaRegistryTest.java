@@ -347,10 +347,10 @@ class SchemaRegistryTest {
     }
 
     @Test
-    void failuresAreBoundedAndNeverEvictSchemas() {
+    void failuresAreBoundedAndNeverEvictSchemas() throws IOException {
         SchemaCache cache = new SchemaCache();
         SchemaId known = new SchemaId(1, Optional.empty());
-        cache.add(known, new SchemaCache.Schema("json", new JsonCodec(), 1));
+        cache.add(known, new SchemaCache.Schema(SchemaFormat.JSON.parse("{}", Map.of()), 1));
 
         IntStream.rangeClosed(2, SchemaLimits.MAX_CACHE_ENTRIES + 2)
                 .forEach(id -> cache.add(new SchemaId(id, Optional.empty()), new SchemaCache.Failure("missing", 0)));

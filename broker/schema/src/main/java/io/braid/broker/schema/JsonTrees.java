@@ -1,0 +1,138 @@
+package io.braid.broker.schema;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.Map;
+
+/** Reads untrusted JSON into trees of bounded size, with exact numbers. */
+final class JsonTrees {
+    private static final ObjectReader SCHEMAS =
+            reader(SchemaLimits.MAX_SCHEMA_DEPTH).with(JsonReadFeature.ALLOW_JAVA_COMMENTS);
+    /** Rejects duplicate keys, because a consumer could read the value that was not validated. */
+    private static final ObjectReader PAYLOADS =
+            reader(SchemaLimits.MAX_DEPTH).with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+
+    private JsonTrees() {}
+
+    private static ObjectReader reader(int maxDepth) {
+        JsonFactory factory = JsonFactory.builder()
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(maxDepth)
+                        .maxTokenCount(SchemaLimits.MAX_JSON_TOKENS)
+                        .build())
+                .build();
+        return JsonMapper.builder(factory)
+                .nodeFactory(new BoundedNumbers())
+                .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                .build()
+                .readerFor(JsonNode.class);
+    }
+
+    /** Rejects numbers such as 1e999999999, which arithmetic would expand to all their digits. */
+    private static final class BoundedNumbers extends JsonNodeFactory {
+        private static final long serialVersionUID = 1L;
+        private static final int MAX_SCALE = 400;
+
+        @Override
+        public ValueNode numberNode(BigDecimal number) {
+            if (Math.abs((long) number.scale()) > MAX_SCALE) {
+                throw new IllegalArgumentException("the exponent of " + number + " exceeds " + MAX_SCALE);
+            }
+            return super.numberNode(number);
+        }
+    }
+
+    static JsonNode schema(String text) throws IOException {
+        return read(SCHEMAS, "the schema", text);
+    }
+
+    static JsonNode payload(String text) throws IOException {
+        return read(PAYLOADS, "the payload", text);
+    }
+
+    private static JsonNode read(ObjectReader reader, String source, String text) throws IOException {
+        try (JsonParser in = reader.createParser(text)) {
+            if (in.nextToken() == null) {
+                throw new SchemaException(source + " is empty");
+            }
+            JsonNode tree = reader.readValue(in);
+            if (in.nextToken() != null) {
+                throw new SchemaException(source + " has more than one JSON value");
+            }
+            return tree;
+        } catch (StreamConstraintsException e) {
+            throw new SchemaException(
+                    source + " is too large: " + e.getOriginalMessage().replaceAll(", from `.*`", ""), e);
+        } catch (JsonProcessingException e) {
+            JsonLocation at = e.getLocation() == null ? JsonLocation.NA : e.getLocation();
+            // Cuts the parts of the message that name Jackson's settings.
+            String reason = e.getOriginalMessage().split(" for `|: enable `| \\((start marker|for |not recog)", 2)[0];
+            throw new SchemaException(
+                    "%s is not valid JSON at line %d, column %d: %s"
+                            .formatted(source, at.getLineNr(), at.getColumnNr(), reason),
+                    e);
+        }
+    }
+
+    /** Returns a copy in which the keys of all objects are sorted. Keys that compare as equal keep their order. */
+    static JsonNode sorted(JsonNode node, Comparator<String> order) {
+        if (node instanceof ObjectNode object) {
+            ObjectNode copy = object.objectNode();
+            node.propertyStream()
+                    .sorted(Map.Entry.comparingByKey(order))
+                    .toList()
+                    .forEach(entry -> copy.set(entry.getKey(), sorted(entry.getValue(), order)));
+            return copy;
+        } else if (node instanceof ArrayNode array) {
+            ArrayNode copy = array.arrayNode();
+            node.forEach(element -> copy.add(sorted(element, order)));
+            return copy;
+        }
+        return node;
+    }
+
+    /** Returns the steps needed to compare or hash a tree. */
+    static long weight(JsonNode node) {
+        long weight = 1L + (node.isTextual() ? node.textValue().length() / 32 : 0);
+        if (node.isBigDecimal() || node.isBigInteger()) {
+            weight += (node.decimalValue().precision()
+                            + Math.abs(node.decimalValue().scale()))
+                    / 4;
+        }
+        for (Map.Entry<String, JsonNode> property : node.properties()) {
+            weight += property.getKey().length() / 32;
+        }
+        for (JsonNode child : node) {
+            weight += weight(child);
+        }
+        return weight;
+    }
+
+    /** Describes a value briefly for an error message. */
+    static String describe(JsonNode value) {
+        if (value.isContainerNode()) {
+            return value.isArray() ? "an array" : "an object";
+        }
+        String text = SchemaException.shorten(value.asText(), 60);
+        return value.isTextual() ? '"' + text + '"' : text;
+    }
+}
