@@ -469,6 +469,14 @@ public sealed interface Command {
         }
     }
 
+    /** Changes the schema registry. */
+    record AlterSchemas(SchemaChange change, SchemaQuota quota) implements Command {
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.SCHEMAS;
+        }
+    }
+
     /** An ISR member with its broker epoch, which identifies the broker's incarnation (KIP-903). */
     record InSyncReplica(int brokerId, long brokerEpoch) {}
 

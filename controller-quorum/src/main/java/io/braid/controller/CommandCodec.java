@@ -170,6 +170,7 @@ public final class CommandCodec {
             .add(27, Command.RemoveShards.class, VARINT.list())
             .add(28, Command.AlterRestore.class, RestoreCodecs.RESTORE, SINT32)
             .add(30, Command.DemoteBroker.class, VARINT, VARLONG, BOOL)
+            .add(31, Command.AlterSchemas.class, SchemaCodecs.CHANGE, SchemaCodecs.QUOTA)
             .add(
                     CREATE_RESTORED_TOPICS,
                     Command.CreateRestoredTopics.class,

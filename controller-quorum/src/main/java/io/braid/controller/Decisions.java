@@ -107,6 +107,9 @@ final class Decisions {
         if (command instanceof Command.CreateRestoredTopics create) {
             return RestoreDecisions.create(create, image);
         }
+        if (command instanceof Command.AlterSchemas alter) {
+            return SchemaDecisions.decide(alter, image);
+        }
         if (command instanceof Command.Mirror mirror) {
             return MirrorDecisions.decide(mirror, image, index);
         }

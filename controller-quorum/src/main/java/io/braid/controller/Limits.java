@@ -56,5 +56,10 @@ public final class Limits {
     /** The maximum length of such a line. */
     public static final int MAX_REPORT_LINE = 600;
 
+    /** The maximum number of versions of a subject, including soft-deleted ones. */
+    public static final int MAX_SCHEMA_VERSIONS = 2_000;
+    /** The maximum length of a subject's name, which can combine the names of a topic and a record type. */
+    public static final int MAX_SUBJECT_LENGTH = 512;
+
     private Limits() {}
 }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Limits the heap that topics, configs, users, quotas, ACLs and delegation tokens use. The active controller checks commands before it
+ * Limits the heap that topics, configs, users, quotas, ACLs, delegation tokens and schemas use. The active controller checks commands before it
  * proposes them, so replay and replication never fail, and controllers may have different limits. Thread-safe.
  */
 public final class MetadataBudget {
@@ -97,6 +97,8 @@ public final class MetadataBudget {
             return estimate(restored.create());
         } else if (command instanceof Command.Mirror mirror) {
             return estimate(mirror.change());
+        } else if (command instanceof Command.AlterSchemas alter) {
+            return estimate(alter.change());
         } else if (command instanceof Command.CreateDelegationToken create) {
             return Footprint.of(create.token());
         } else if (command instanceof Command.AlterAcls alter && alter.present()) {
@@ -116,6 +118,17 @@ public final class MetadataBudget {
             return estimate(sync.command());
         }
         return change instanceof MirrorChange.CreateLink ? Limits.MAX_MIRROR_SOURCE_BYTES : 0;
+    }
+
+    private static long estimate(SchemaChange change) {
+        if (change instanceof SchemaChange.Register register) {
+            return Footprint.ofSchemaVersion(register.subject()) + Footprint.of(register.schema());
+        } else if (change instanceof SchemaChange.Import imported) {
+            return Footprint.ofSchemaVersion(imported.subject()) + Footprint.of(imported.schema());
+        } else if (change instanceof SchemaChange.Copy copy) {
+            return copy.copies().stream().mapToLong(SchemaCopy::bytes).sum();
+        }
+        return change instanceof SchemaChange.Configure set ? Footprint.ofResource(set.subject(), set.settings()) : 0;
     }
 
     private static long estimate(ConfigChange change) {

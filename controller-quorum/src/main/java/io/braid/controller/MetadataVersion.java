@@ -127,6 +127,9 @@ public final class MetadataVersion {
     /** From this level on, gateways advertise scans, because every broker to which they forward supports them. */
     public static final short GATEWAY_SCANS = 15;
 
+    /** From this level on, the metadata stores the schema registry. */
+    public static final short SCHEMAS = 15;
+
     /** The latest level that this release supports. */
     public static final short LATEST = PATTERN_SLOTS;
 

@@ -123,7 +123,8 @@ public final class RecordCodec {
             .add(25, MetadataRecord.PoolRemoved.class, VARINT)
             .add(26, MetadataRecord.MirrorStatesChanged.class, UUID, STRING, MirrorCodecs.STATE)
             .add(27, MetadataRecord.RestoreChanged.class, RestoreCodecs.RESTORE)
-            .add(28, MetadataRecord.BrokerDemoted.class, VARINT, BOOL);
+            .add(28, MetadataRecord.BrokerDemoted.class, VARINT, BOOL)
+            .add(29, MetadataRecord.SchemasChanged.class, SchemaCodecs.RECORD);
 
     private RecordCodec() {}
 

@@ -53,6 +53,10 @@ public final class RestoredMetadata {
         records.add(new MetadataRecord.ClusterCreated(clusterId, source.metadataVersion()));
         records.add(new MetadataRecord.ControllersChanged(List.of()));
         records.add(new MetadataRecord.ProducerIdsAllocated(firstProducerId(source) + PRODUCER_ID_RANGE));
+        if (source.metadataVersion() >= MetadataVersion.SCHEMAS) {
+            SchemaIds.avoid(source.schemas(), source.schemas().nextId())
+                    .ifPresent(skipped -> records.add(new MetadataRecord.SchemasChanged(skipped)));
+        }
         source.brokers().forEach(old -> records.add(new MetadataRecord.BrokerUnregistered(old.id())));
         brokers.forEach(broker -> records.add(new MetadataRecord.BrokerRegistered(broker)));
         source.pools().forEach(pool -> place(source, pool, brokers, records));

@@ -35,6 +35,7 @@ public final class ClusterImage {
             DelegationTokens.NONE,
             List.of(),
             Restores.NONE,
+            SchemaTable.EMPTY,
             List.of(),
             TopicLimits.NONE,
             PrefixRules.NONE,
@@ -80,6 +81,7 @@ public final class ClusterImage {
     private final DelegationTokens delegationTokens;
     private final List<MirrorLink> mirrorLinks;
     private final Restores restores;
+    private final SchemaTable schemas;
     /** Derived from configs. */
     private final List<ResourceConfig> clientMetrics;
     /** Derived from configs and topics. */
@@ -97,7 +99,7 @@ public final class ClusterImage {
     private final short metadataVersion;
     private final long partitionCount;
 
-    /** The footprint of everything except topics. */
+    /** The footprint of everything except topics and schemas. */
     final long otherBytes;
 
     private final long nextProducerId;
@@ -112,6 +114,7 @@ public final class ClusterImage {
             DelegationTokens delegationTokens,
             List<MirrorLink> mirrorLinks,
             Restores restores,
+            SchemaTable schemas,
             List<ResourceConfig> clientMetrics,
             TopicLimits topicLimits,
             PrefixRules prefixRules,
@@ -133,6 +136,7 @@ public final class ClusterImage {
         this.delegationTokens = delegationTokens;
         this.mirrorLinks = mirrorLinks;
         this.restores = restores;
+        this.schemas = schemas;
         this.clientMetrics = clientMetrics;
         this.topicLimits = topicLimits;
         this.prefixRules = prefixRules;
@@ -259,9 +263,9 @@ public final class ClusterImage {
         return partitionCount;
     }
 
-    /** Returns the estimated heap usage of all topics, configs, ACLs and delegation tokens, in bytes. */
+    /** Returns the estimated heap usage of all topics, configs, ACLs, delegation tokens and schemas, in bytes. */
     public long footprint() {
-        return Footprint.of(topics.shapes, metadataVersion) + otherBytes;
+        return Footprint.of(topics.shapes, metadataVersion) + otherBytes + schemas.bytes();
     }
 
     /** Visits every topic in name order. */
@@ -466,6 +470,10 @@ public final class ClusterImage {
         return restores;
     }
 
+    public SchemaTable schemas() {
+        return schemas;
+    }
+
     /** Returns the client metrics subscriptions in name order. Images share the list until a subscription changes. */
     public List<ResourceConfig> clientMetrics() {
         return clientMetrics;
@@ -549,6 +557,7 @@ public final class ClusterImage {
                         && delegationTokens.equals(that.delegationTokens)
                         && mirrorLinks.equals(that.mirrorLinks)
                         && restores.all().equals(that.restores.all())
+                        && schemas.equals(that.schemas)
                         && topics.sameAs(that.topics)
                         && configs.sameAs(that.configs));
     }

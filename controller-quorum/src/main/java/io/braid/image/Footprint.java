@@ -15,6 +15,12 @@ public final class Footprint {
     /** Includes the entries in the indexes by id, by owner and by HMAC. */
     private static final int TOKEN = 300;
 
+    // The parts of the schema registry, with their index entries. Decisions depend on these sizes and on those of
+    // strings and resources, so a change requires a new metadata.version.
+    private static final int SCHEMA = 800;
+    private static final int SCHEMA_VERSION = 200;
+    private static final int SCHEMA_REFERENCE = 250;
+
     private static final int LINK = 400;
     private static final int FAULT = 100;
     /** The indexes of a topic that has exceptions. */
@@ -92,6 +98,25 @@ public final class Footprint {
                 + ofText(token.owner())
                 + ofText(token.requester())
                 + token.renewers().stream().mapToLong(Footprint::ofText).sum();
+    }
+
+    public static long of(StoredSchema schema) {
+        long references = schema.references().stream()
+                .mapToLong(to -> SCHEMA_REFERENCE + ofText(to.name()) + 2 * ofText(to.subject()))
+                .sum();
+        return SCHEMA + ofText(schema.format()) + ofText(schema.text()) + ofText(schema.attributes()) + references;
+    }
+
+    public static long ofSchemaVersion(String subject) {
+        return SCHEMA_VERSION + 2 * ofText(subject);
+    }
+
+    static long of(SchemaVersion version) {
+        return ofSchemaVersion(version.subject()) + ofText(version.owner());
+    }
+
+    static long of(SchemaRecord.SettingsChanged set) {
+        return set.settings().isEmpty() ? 0 : ofResource(set.subject(), set.settings()) + ofText(set.owner());
     }
 
     public static long of(MirrorSource source) {

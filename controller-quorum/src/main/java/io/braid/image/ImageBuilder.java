@@ -30,6 +30,7 @@ public final class ImageBuilder {
     private DelegationTokens delegationTokens;
     private List<MirrorLink> mirrorLinks;
     private Restores restores;
+    private SchemaTable schemas;
     private List<ResourceConfig> clientMetrics;
     private TopicLimits topicLimits;
     private PrefixRules prefixRules;
@@ -73,6 +74,7 @@ public final class ImageBuilder {
         delegationTokens = from.delegationTokens();
         mirrorLinks = from.mirrorLinks();
         restores = from.restores();
+        schemas = from.schemas();
         clientMetrics = from.clientMetrics();
         topicLimits = from.topicLimits();
         prefixRules = from.prefixRules();
@@ -124,6 +126,7 @@ public final class ImageBuilder {
                 delegationTokens,
                 mirrorLinks,
                 restores,
+                schemas,
                 clientMetrics,
                 topicLimits,
                 prefixRules,
@@ -388,6 +391,10 @@ public final class ImageBuilder {
 
     void putRestore(Restore restore) {
         restores = restores.with(restore);
+    }
+
+    void changeSchemas(SchemaRecord change) {
+        schemas = schemas.apply(change);
     }
 
     void setTopicMirror(Uuid id, TopicMirror now) {

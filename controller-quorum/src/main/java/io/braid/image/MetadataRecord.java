@@ -268,4 +268,12 @@ public sealed interface MetadataRecord {
             image.putRestore(restore);
         }
     }
+
+    /** The schema registry changed. */
+    record SchemasChanged(SchemaRecord change) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.changeSchemas(change);
+        }
+    }
 }

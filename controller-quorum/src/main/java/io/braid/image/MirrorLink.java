@@ -29,6 +29,9 @@ public record MirrorLink(
         List<Promotion> promotions) {
     public static final long UNLIMITED = 0;
 
+    /** Starts with a control character, which distinguishes it from a principal. */
+    private static final String SCHEMA_OWNER = "\0link ";
+
     public MirrorLink {
         Objects.requireNonNull(id);
         Objects.requireNonNull(name);
@@ -75,6 +78,22 @@ public record MirrorLink(
     /** Returns whether every topic that the link could copy is promoted, so the link has no more work. */
     public boolean finished() {
         return scopes().stream().allMatch(promoted::contains);
+    }
+
+    /** Returns whether the link may still change a subject. A topic's own subjects are promoted with the topic. */
+    public boolean copiesSubject(String subject) {
+        boolean ofTopic = subject.endsWith("-key") || subject.endsWith("-value");
+        return !finished() && !(ofTopic && promoted.contains(subject.substring(0, subject.lastIndexOf('-'))));
+    }
+
+    /** Returns the owner of the schemas and settings that this link has copied. */
+    public String schemaOwner() {
+        return SCHEMA_OWNER + id;
+    }
+
+    /** Returns whether an owner in the schema registry is a link, which may no longer exist. */
+    public static boolean isSchemaOwner(String owner) {
+        return owner.startsWith(SCHEMA_OWNER);
     }
 
     /** Returns whether this link created the topic, which may since have been promoted. */

@@ -4,10 +4,14 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.integer;
 
 import io.braid.controller.MetadataBudget;
+import io.braid.controller.SchemaQuota;
 import java.util.List;
 
 /** The keys that limit the memory of client requests, responses, and the state that clients create. */
 public final class MemoryKeys {
+    /** The default of {@link #SCHEMA_BYTES}. */
+    public static final int SCHEMA_HEAP_PERCENT = 5;
+
     static final String PRODUCERS_ON_DISK =
             "The state of producers is on disk; state.cache.heap.percent sets the size of its cache.";
     private static final long MIN_CACHE_BYTES = 16 << 10;
@@ -55,6 +59,13 @@ public final class MemoryKeys {
             "The memory limit for topics (50 bytes each plus the name, or 1/64 of that on disk), configs, users, quotas and ACLs. Above"
                     + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose"
                     + " a value that fits the smallest heap.");
+    public static final ConfigKey<Long> SCHEMA_BYTES = key(
+            SchemaQuota.SETTING,
+            CACHE_SIZE,
+            "0",
+            "bytes",
+            "The memory limit for the schema registry, in which a schema uses its text plus about 1.4 KB. 0 selects "
+                    + SCHEMA_HEAP_PERCENT + "% of the heap. Schemas also count toward " + MetadataBudget.SETTING + ".");
     public static final ConfigKey<Integer> TOPIC_FLUSH_COUNT = key(
             "metadata.topics.flush.count",
             integer(1, 10_000_000),
@@ -112,6 +123,12 @@ public final class MemoryKeys {
         return Math.min(bytes > 0 ? bytes : heapBytes / 10, heapBytes / 100 * values.get(METADATA_HEAP_PERCENT) / 2);
     }
 
+    /** Returns the limit for an owner's changes to the schema registry. The owner "" may use the entire limit. */
+    public static SchemaQuota schemaQuota(ConfigValues values, String owner) {
+        long bytes = values.get(SCHEMA_BYTES);
+        return new SchemaQuota(owner, bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 100 * SCHEMA_HEAP_PERCENT);
+    }
+
     static List<ConfigKey<?>> all() {
         return List.of(
                 REQUEST_HEAP_PERCENT,
@@ -119,6 +136,7 @@ public final class MemoryKeys {
                 RESPONSE_BUFFER_PERCENT,
                 FETCH_SESSION_HEAP_PERCENT,
                 METADATA_HEAP_PERCENT,
+                SCHEMA_BYTES,
                 TOPIC_FLUSH_COUNT,
                 TOPIC_CACHE_BYTES,
                 STATE_CACHE_HEAP_PERCENT,
