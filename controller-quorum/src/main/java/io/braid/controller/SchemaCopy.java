@@ -25,7 +25,12 @@ import org.apache.kafka.common.Uuid;
  * @param referenced the fingerprints of the versions that the schema refers to
  */
 public record SchemaCopy(
-        String subject, int version, boolean deleted, Optional<StoredSchema> schema, List<Uuid> referenced, Configs settings) {
+        String subject,
+        int version,
+        boolean deleted,
+        Optional<StoredSchema> schema,
+        List<Uuid> referenced,
+        Configs settings) {
     public static final Comparator<SchemaCopy> ORDER =
             Comparator.comparing(SchemaCopy::subject).thenComparingInt(SchemaCopy::version);
 
@@ -34,7 +39,12 @@ public record SchemaCopy(
     public static SchemaCopy of(SchemaTable table, SchemaVersion version) {
         StoredSchema schema = table.schemaOf(version);
         return new SchemaCopy(
-                version.subject(), version.version(), version.deleted(), Optional.of(schema), referencedIn(table, schema), Configs.EMPTY);
+                version.subject(),
+                version.version(),
+                version.deleted(),
+                Optional.of(schema),
+                referencedIn(table, schema),
+                Configs.EMPTY);
     }
 
     public static SchemaCopy of(String subject, Configs settings) {
@@ -66,7 +76,8 @@ public record SchemaCopy(
         while (!pending.isEmpty()) {
             SchemaVersion version = pending.remove();
             if (selected.add(of(table, version))) {
-                table.schemaOf(version).references().forEach(to -> table.version(to).ifPresent(pending::add));
+                table.schemaOf(version).references().forEach(to -> table.version(to)
+                        .ifPresent(pending::add));
             }
         }
         return selected;
@@ -92,8 +103,8 @@ public record SchemaCopy(
 
     /** Omits the schema's text, for a receiver that has the schema. */
     public SchemaCopy withoutText() {
-        Optional<StoredSchema> brief = schema.map(
-                full -> new StoredSchema(full.id(), full.guid(), full.fingerprint(), "", "", List.of(), ""));
+        Optional<StoredSchema> brief =
+                schema.map(full -> new StoredSchema(full.id(), full.guid(), full.fingerprint(), "", "", List.of(), ""));
         return new SchemaCopy(subject, version, deleted, brief, referenced, settings);
     }
 

@@ -22,17 +22,20 @@ import org.apache.kafka.common.protocol.Errors;
 record SchemaCopyDecisions(SchemaEdit edit, String owner) {
 
     static CommandResult decide(SchemaChange.Copy change, ClusterImage image, SchemaEdit edit) {
-        Optional<MirrorLink> link = change.linkId().flatMap(image::mirrorLink).filter(one -> !one.paused() && !one.finished());
+        Optional<MirrorLink> link =
+                change.linkId().flatMap(image::mirrorLink).filter(one -> !one.paused() && !one.finished());
         if (link.isPresent()) {
             SchemaIds.avoid(edit.table(), change.sourceNextId()).ifPresent(edit::add);
         } else if (change.linkId().isPresent()) {
             return CommandResult.failed(Errors.POLICY_VIOLATION, "the mirror link is paused, promoted or deleted");
         }
-        SchemaCopyDecisions decisions = new SchemaCopyDecisions(edit, link.map(MirrorLink::schemaOwner).orElse(""));
+        SchemaCopyDecisions decisions =
+                new SchemaCopyDecisions(edit, link.map(MirrorLink::schemaOwner).orElse(""));
         Map<String, Item> failures = new LinkedHashMap<>();
         for (SchemaCopy copy : change.copies()) {
             String subject = copy.subject();
-            if (!failures.containsKey(subject) && link.map(one -> one.copiesSubject(subject)).orElse(true)) {
+            if (!failures.containsKey(subject)
+                    && link.map(one -> one.copiesSubject(subject)).orElse(true)) {
                 CommandResult result = edit.attempt(() -> decisions.copy(copy));
                 if (!result.ok()) {
                     failures.put(subject, Item.failed(subject, Uuid.ZERO_UUID, result.error(), result.message()));
@@ -48,7 +51,8 @@ record SchemaCopyDecisions(SchemaEdit edit, String owner) {
         } else if (edit.table()
                 .ownedSettings(copy.subject())
                 .map(old -> MirrorLink.isSchemaOwner(old.owner()))
-                .orElseGet(() -> edit.versions(copy.subject()).stream().allMatch(old -> MirrorLink.isSchemaOwner(old.owner())))) {
+                .orElseGet(() -> edit.versions(copy.subject()).stream()
+                        .allMatch(old -> MirrorLink.isSchemaOwner(old.owner())))) {
             edit.add(new SchemaRecord.SettingsChanged(copy.subject(), copy.settings(), owner));
         }
         return CommandResult.done(0);
@@ -67,7 +71,8 @@ record SchemaCopyDecisions(SchemaEdit edit, String owner) {
             throw new Rejection(NOT_PERMITTED, SchemaEdit.name(wanted) + " is soft-deleted on only one cluster");
         }
         if (!SchemaCopy.referencedIn(edit.table(), schema).equals(copy.referenced())) {
-            throw new Rejection(NOT_PERMITTED, SchemaEdit.name(wanted) + " refers to a version that has another schema here");
+            throw new Rejection(
+                    NOT_PERMITTED, SchemaEdit.name(wanted) + " refers to a version that has another schema here");
         }
     }
 
@@ -79,7 +84,8 @@ record SchemaCopyDecisions(SchemaEdit edit, String owner) {
             if (owner.isEmpty() || !old.owner().equals(owner)) {
                 throw new Rejection(
                         NOT_PERMITTED,
-                        "the local schema " + old.id() + " conflicts with it; delete " + SchemaEdit.name(old) + " permanently");
+                        "the local schema " + old.id() + " conflicts with it; delete " + SchemaEdit.name(old)
+                                + " permanently");
             }
             if (edit.table().version(old.subject(), old.version()).isPresent()) {
                 pending.addAll(edit.table().referrers(old.subject(), old.version()));

@@ -64,7 +64,8 @@ final class SchemaDecisions {
             }
         }
         requireAppendable(subject, "READWRITE", change.revision(), change.schema());
-        StoredSchema schema = before.byFingerprint(fingerprint).orElseGet(() -> change.schema().withId(allocateId()));
+        StoredSchema schema = before.byFingerprint(fingerprint)
+                .orElseGet(() -> change.schema().withId(allocateId()));
         edit.addVersion(new SchemaVersion(subject, nextVersion(subject), schema.id(), false, owner), schema);
         return schema.id();
     }
@@ -130,12 +131,16 @@ final class SchemaDecisions {
                                     + "; first delete that schema" + (change.permanent() ? " permanently" : ""));
                 }
             }
-            edit.add(change.permanent() ? new SchemaRecord.VersionRemoved(subject, version.version()) : version.softDeleted());
+            edit.add(
+                    change.permanent()
+                            ? new SchemaRecord.VersionRemoved(subject, version.version())
+                            : version.softDeleted());
         }
         // An import soft-deletes versions as it proceeds, and must keep the subject's mode.
         boolean ended = change.permanent()
                 ? edit.versions(subject).isEmpty()
-                : edit.versions(subject).stream().allMatch(SchemaVersion::deleted) && !before.mode(subject).equals(IMPORT);
+                : edit.versions(subject).stream().allMatch(SchemaVersion::deleted)
+                        && !before.mode(subject).equals(IMPORT);
         if (ended) {
             store(subject, Configs.EMPTY);
         }
@@ -150,8 +155,11 @@ final class SchemaDecisions {
                 .orElseThrow(() -> new Rejection(SchemaEdit.NO_SUBJECT, subjectName + " does not exist"));
         boolean all = change.version() == SchemaChange.Delete.ALL;
         String name = all ? subjectName : SchemaEdit.name(change.subject(), change.version());
-        List<SchemaVersion> named = all ? subject.versions() : subject.version(change.version()).stream().toList();
-        List<SchemaVersion> live = named.stream().filter(version -> !version.deleted()).toList();
+        List<SchemaVersion> named = all
+                ? subject.versions()
+                : subject.version(change.version()).stream().toList();
+        List<SchemaVersion> live =
+                named.stream().filter(version -> !version.deleted()).toList();
         if (named.isEmpty()) {
             throw new Rejection(SchemaEdit.NO_VERSION, name + " does not exist");
         } else if (change.permanent() && !live.isEmpty()) {
@@ -202,7 +210,8 @@ final class SchemaDecisions {
         if (!allowed) {
             throw new Rejection(
                     NOT_PERMITTED,
-                    describe(subject) + " has the mode " + before.mode(subject) + "; set the mode " + needed + " first");
+                    describe(subject) + " has the mode " + before.mode(subject) + "; set the mode " + needed
+                            + " first");
         }
     }
 

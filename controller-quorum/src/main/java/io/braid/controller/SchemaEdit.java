@@ -91,7 +91,8 @@ final class SchemaEdit {
     }
 
     private void requireQuota() {
-        String limit = SchemaQuota.SETTING + "=" + quota.maxBytes() + "; delete schemas permanently, or raise the limit";
+        String limit =
+                SchemaQuota.SETTING + "=" + quota.maxBytes() + "; delete schemas permanently, or raise the limit";
         if (table.bytes() > quota.maxBytes()) {
             throw overLimit("the schema registry would exceed " + limit);
         }
@@ -118,12 +119,15 @@ final class SchemaEdit {
         }
         for (SchemaReference to : schema.references()) {
             if (table.version(to).isEmpty()) {
-                throw new Rejection(INVALID_SCHEMA, "the referenced " + name(to.subject(), to.version()) + " is missing");
+                throw new Rejection(
+                        INVALID_SCHEMA, "the referenced " + name(to.subject(), to.version()) + " is missing");
             }
         }
         Optional<StoredSchema> sameGuid = table.byGuid(schema.guid());
         if (sameGuid.isPresent() && !sameGuid.get().fingerprint().equals(schema.fingerprint())) {
-            throw new Rejection(NOT_PERMITTED, "the GUID already belongs to the schema " + sameGuid.get().id());
+            throw new Rejection(
+                    NOT_PERMITTED,
+                    "the GUID already belongs to the schema " + sameGuid.get().id());
         }
         if (table.byId(schema.id()).isEmpty()) {
             add(new SchemaRecord.SchemaStored(schema, version.owner()));
@@ -136,7 +140,8 @@ final class SchemaEdit {
     /** Returns whether the table has this schema with the same id and GUID. */
     boolean has(StoredSchema schema) {
         return table.byId(schema.id())
-                .filter(old -> old.fingerprint().equals(schema.fingerprint()) && old.guid().equals(schema.guid()))
+                .filter(old -> old.fingerprint().equals(schema.fingerprint())
+                        && old.guid().equals(schema.guid()))
                 .isPresent();
     }
 

@@ -9,7 +9,8 @@ import java.util.Comparator;
  * @param deleted whether the version is soft-deleted
  * @param owner the principal or mirror link that added the version, or ""
  */
-public record SchemaVersion(String subject, int version, int id, boolean deleted, String owner) implements SchemaRecord {
+public record SchemaVersion(String subject, int version, int id, boolean deleted, String owner)
+        implements SchemaRecord {
     public static final Comparator<SchemaVersion> ORDER =
             Comparator.comparing(SchemaVersion::subject).thenComparingInt(SchemaVersion::version);
 

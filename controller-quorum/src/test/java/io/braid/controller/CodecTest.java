@@ -27,8 +27,12 @@ import io.braid.image.ResourceName;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
+import io.braid.image.SchemaRecord;
+import io.braid.image.SchemaReference;
+import io.braid.image.SchemaVersion;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
+import io.braid.image.StoredSchema;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
 import io.braid.image.TopicScope;
@@ -92,6 +96,21 @@ class CodecTest {
             List.of(new Relocation.Leftover(new Location(7, 1), 8)));
     private static final String RELOCATION_HEX = "01" + "0206" + "0405" + "0106010101" + "01070208";
     private static final PoolPolicy POLICY = new PoolPolicy(1, 2, 3);
+
+    private static final StoredSchema SCHEMA =
+            new StoredSchema(3, ID, new Uuid(0, 1), "J", "t", List.of(new SchemaReference("n", "r", 1)), "a");
+    private static final String SCHEMA_HEX =
+            "06" + ID_HEX + "00".repeat(15) + "01" + "014a0174" + "01016e017202" + "0161";
+
+    private static Arguments schema(SchemaRecord change, String hex) {
+        return Arguments.of(new MetadataRecord.SchemasChanged(change), "1d00" + hex + "0000");
+    }
+
+    private static Arguments schema(SchemaChange change, String hex) {
+        return Arguments.of(
+                new Command.AlterSchemas(change, new SchemaQuota("o", 9)),
+                "1f00" + hex + "00" + "016f0000000000000009" + "00");
+    }
 
     static Stream<Arguments> records() {
         TopicImage topic = new TopicImage(
@@ -181,6 +200,11 @@ class CodecTest {
                                 List.of(new ControllerImage(2, 1, "h", 9093, 9094, true))),
                         "1000" + "0102010168854786470100"),
                 Arguments.of(new MetadataRecord.DelegationTokenChanged(TOKEN), "1300" + TOKEN_HEX + "00"),
+                schema(new SchemaRecord.SchemaStored(SCHEMA, "o"), "0100" + SCHEMA_HEX + "016f"),
+                schema(new SchemaVersion("s", 2, 3, true, "o"), "0200" + "0173040601016f"),
+                schema(new SchemaRecord.VersionRemoved("s", 2), "0300" + "017304"),
+                schema(new SchemaRecord.SettingsChanged("s", Configs.EMPTY, "o"), "0400" + "017300016f"),
+                schema(new SchemaRecord.IdsReserved(4), "0500" + "08"),
                 Arguments.of(new MetadataRecord.DelegationTokenDeleted("i"), "1400" + "0169" + "00"),
                 Arguments.of(new MetadataRecord.BrokerCordoned(300, true), "1100ac020100"),
                 Arguments.of(new MetadataRecord.BrokerDemoted(300, true), "1c00ac020100"),
@@ -319,6 +343,18 @@ class CodecTest {
                 Arguments.of(
                         new Command.MoveShards(List.of(new Command.ShardMove(65_537, List.of(2, 300)))),
                         "1000" + "01818004" + "0202ac02" + "00"),
+                schema(new SchemaChange.Register("s", 7, SCHEMA), "0100" + "01730000000000000007" + SCHEMA_HEX),
+                schema(
+                        new SchemaChange.Import("s", 7, SCHEMA, 2, true),
+                        "0200" + "01730000000000000007" + SCHEMA_HEX + "0401"),
+                schema(new SchemaChange.Delete("s", 2, true), "0300" + "01730401"),
+                schema(new SchemaChange.Configure("s", "k", "v", true), "0400" + "017301016b017601"),
+                schema(
+                        new SchemaChange.Copy(
+                                Optional.of(ID),
+                                4,
+                                List.of(new SchemaCopy("s", 2, true, Optional.of(SCHEMA), List.of(ID), Configs.EMPTY))),
+                        "0500" + "01" + ID_HEX + "0801" + "0173040101" + SCHEMA_HEX + "01" + ID_HEX + "00"),
                 Arguments.of(new Command.CreateDelegationToken(TOKEN, 300), "1500" + TOKEN_HEX + "ac02" + "00"),
                 Arguments.of(
                         new Command.SetDelegationTokenExpiry("i", 1, 2),
