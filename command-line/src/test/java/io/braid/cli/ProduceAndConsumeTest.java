@@ -183,7 +183,7 @@ class ProduceAndConsumeTest {
         "produce t --delay soon, 2, --delay must be a duration",
         "produce t --delay=-5s, 2, --delay must be a duration",
         "produce t --deliver-at 15m, 2, use --delay",
-        "produce t --deliver-at 1801389600, 2, --deliver-at must be a time",
+        "produce t --deliver-at 600, 2, --deliver-at must be a time",
         "produce t --delay 1s --deliver-at 2027-01-31, 2, cannot be combined",
     })
     void invalidQueueOptionsAreExplained(String command, int code, String message) {

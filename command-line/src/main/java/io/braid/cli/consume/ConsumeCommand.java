@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "By default, reads all partitions from the latest offset until you stop it, and neither joins a"
                     + " group nor commits offsets.",
             "A TIME is 2026-01-31T10:00:00Z, a local time or date such as 2026-01-31T10:00, an age such as 15m or 7d,"
-                    + " or milliseconds since 1970."
+                    + " or epoch seconds or milliseconds."
         })
 public final class ConsumeCommand extends ClientCommand {
 
@@ -61,7 +61,7 @@ public final class ConsumeCommand extends ClientCommand {
         @Option(
                 names = "--from-time",
                 paramLabel = "TIME",
-                converter = TimeArgument.class,
+                converter = TimeArgument.OfRead.class,
                 description = "Start at the first record of each partition whose timestamp is at or after TIME.")
         private Long fromMs;
 
@@ -85,7 +85,7 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--until-time",
             paramLabel = "TIME",
-            converter = TimeArgument.class,
+            converter = TimeArgument.OfRead.class,
             description = "Stop before the first record of each partition whose timestamp is at or after TIME. Implies"
                     + " --exit-at-end, and --from-beginning unless you choose another start.")
     private Long untilMs;

@@ -1,7 +1,7 @@
 package io.braid.cli.produce;
 
+import io.braid.broker.config.Times;
 import io.braid.cli.console.CliException;
-import io.braid.cli.units.TimeArgument;
 import io.braid.cli.units.Units;
 import io.braid.client.RecordHeader;
 import io.braid.client.producer.ProducerRecord;
@@ -12,16 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options that delay the delivery of records to share groups; a picocli mixin. */
 final class DelayOptions {
     private static final Set<String> HEADERS = Set.of(ShareExtensions.DELIVER_AT, ShareExtensions.DELIVER_AFTER);
-    /** Milliseconds since 1970, or the start of a date. Excludes ages and seconds, which would mean the past. */
-    private static final Pattern ABSOLUTE_TIME = Pattern.compile("[0-9]{13}|[0-9]{4}-.*");
-
     @Option(
             names = "--delay",
             paramLabel = "DURATION",
@@ -33,7 +29,7 @@ final class DelayOptions {
             names = "--deliver-at",
             paramLabel = "TIME",
             description =
-                    "Like --delay, but until a time: 2027-01-31T10:00:00Z, a local time or date, or milliseconds since 1970.")
+                    "Like --delay, but until a time: 2027-01-31T10:00:00Z, a local time or date, or epoch seconds or milliseconds.")
     private Optional<String> time = Optional.empty();
 
     /**
@@ -73,20 +69,14 @@ final class DelayOptions {
     }
 
     private static long parseTime(String text, Clock clock) {
-        CliException invalid = CliException.usage(
-                "--deliver-at must be a time such as 2027-01-31T10:00:00Z or milliseconds since 1970, not " + text
-                        + "; for a duration, use --delay");
-        if (!ABSOLUTE_TIME.matcher(text).matches()) {
-            throw invalid;
-        }
         try {
-            return TimeArgument.parse(text, clock);
-        } catch (TypeConversionException e) {
-            throw invalid;
-        }
-    }
+return Math.max(0, Times.epochMs(text, Optional.of(clock.getZone())));
+} catch (IllegalArgumentException e) {
+throw CliException.usage("--deliver-at must be a time such as 2027-01-31T10:00:00Z, or epoch seconds or milliseconds, not " + text + "; for a duration, use --delay");
+}
+}
 
-    private static ProducerRecord<byte[], byte[]> with(ProducerRecord<byte[], byte[]> record, String name, long ms) {
+private static ProducerRecord<byte[], byte[]> with(ProducerRecord<byte[], byte[]> record, String name, long ms) {
         List<RecordHeader> headers = new ArrayList<>(record.headers());
         headers.removeIf(header -> HEADERS.contains(header.key()));
         headers.add(new RecordHeader(name, Long.toString(ms).getBytes(StandardCharsets.UTF_8)));

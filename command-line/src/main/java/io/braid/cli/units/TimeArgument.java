@@ -12,24 +12,25 @@ public final class TimeArgument implements ITypeConverter<Long> {
 
     @Override
     public Long convert(String text) {
-        return parse(text, Clock.system(ZoneId.systemDefault()));
-    }
+        return parse(text, Clock.system(ZoneId.systemDefault()), false);
+}
 
-    /** Parses a time. One without an offset is in the clock's time zone. */
-    public static long parse(String text, Clock clock) {
+/** Converts the start or end of a read; see {@link Times#readPosition}. */
+public static final class OfRead implements ITypeConverter<Long> {
+@Override
+public Long convert(String text) { return parse(text, Clock.system(ZoneId.systemDefault())); }
+}
 
-        if (text.matches("[0-9]{1,18}")) {
-            return Long.parseLong(text);
-        }
-        try {
-            if (text.matches("-?[0-9][0-9a-z.]*[a-z]")) {
-                return Math.max(0, clock.millis() - Units.milliseconds(text.replaceFirst("^-", "")));
-            }
-            return Math.max(0, Times.epochMs(text, Optional.of(clock.getZone())));
-        } catch (IllegalArgumentException | TypeConversionException e) {
-            throw new TypeConversionException(
-                    text + " is not a time; use 2026-01-31T10:00:00Z, a local time or date such"
-                            + " as 2026-01-31T10:00, an age such as 15m or 7d, or milliseconds since 1970");
-        }
-    }
+/** Parses the start or end of a read. A time without an offset is in the clock's time zone. */
+public static long parse(String text, Clock clock) { return parse(text, clock, true); }
+
+private static long parse(String text, Clock clock, boolean read) {
+long nowMs = clock.millis();
+Optional<ZoneId> zone = Optional.of(clock.getZone());
+try {
+return read ? Times.readPosition(text, nowMs, zone) : Times.position(text, nowMs, zone);
+} catch (IllegalArgumentException e) {
+throw new TypeConversionException(text + " is not a time or an age such as 15m: it " + e.getMessage());
+}
+}
 }

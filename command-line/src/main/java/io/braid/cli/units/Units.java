@@ -4,15 +4,13 @@ import io.braid.broker.config.Quantities;
 import io.braid.cli.console.CliException;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses durations and sizes with units. Stateless. */
+/** Applies {@link Quantities} to options and configs. Stateless. */
 public final class Units {
 
     private Units() {}
@@ -43,18 +41,6 @@ public final class Units {
         }
     }
 
-    private static long durationIn(String text, long unitMs, String unit) {
-        long ms = milliseconds(text);
-        if (ms % unitMs != 0) {
-            throw new TypeConversionException("must be a whole number of " + unit);
-        }
-        return ms / unitMs;
-    }
-
-    private static boolean hasUnit(String text) {
-        return text.matches("\\d.*[A-Za-z]");
-    }
-
     /**
      * Converts config values with units to the plain numbers that brokers require. A key's name determines its unit.
      * Other values remain unchanged.
@@ -65,36 +51,18 @@ public final class Units {
         Map<String, String> plain = new LinkedHashMap<>();
         configs.forEach((key, value) -> {
             try {
-                plain.put(key, hasUnit(value) ? plain(key, value) : value);
-            } catch (TypeConversionException e) {
+                plain.put(key, Quantities.setting(key, value)); } catch (IllegalArgumentException e) {
                 throw CliException.usage(key + "=" + value + ": " + e.getMessage());
             }
         });
         return plain;
     }
 
-    private static String plain(String key, String value) {
-        List<String> words = List.of(key.split("\\.", -1));
-        if (words.contains("bytes") || key.matches(".*\\.(throttled\\.rate|buffer\\.size|receive\\.size)")) {
-            return Long.toString(bytes(value));
-        }
-        if (words.contains("ms") || key.endsWith(".time.before.relogin")) {
-            return Long.toString(milliseconds(value));
-        }
-        for (TimeUnit unit : List.of(TimeUnit.SECONDS, TimeUnit.MINUTES, TimeUnit.HOURS)) {
-            String name = unit.name().toLowerCase(Locale.ROOT);
-            if (words.contains(name)) {
-                return Long.toString(durationIn(value, unit.toMillis(1), name));
-            }
-        }
-        return value;
-    }
-
     /** Converts a number of seconds, or a duration with a unit. */
     public static final class Seconds implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
-            long seconds = text.matches("[-+]?\\d{1,18}") ? Long.parseLong(text) : durationIn(text, 1000, "seconds");
+            long seconds = text.matches("[-+]?\\d{1,18}") ? Long.parseLong(text) : Units.convert(text, duration -> Quantities.duration(duration, TimeUnit.SECONDS));
             if (seconds != (int) seconds) {
                 throw new TypeConversionException("must be smaller");
             }

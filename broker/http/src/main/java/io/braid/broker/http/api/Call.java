@@ -3,6 +3,7 @@ package io.braid.broker.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.access.Caller;
+import io.braid.broker.config.Quantities;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
 import java.io.ByteArrayInputStream;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A request that has been matched to a route.
@@ -93,7 +95,16 @@ public record Call(
         return value.intValue();
     }
 
-    /** Rejects an object with unknown fields, which would otherwise be ignored silently. */
+    /** Converts a string with a unit, such as 7d, to the plain number that a configuration or quota key requires. */
+public static String withoutUnit(String key, String value) {
+try {
+return Quantities.setting(key, value);
+} catch (IllegalArgumentException e) {
+throw HttpError.of(Errors.INVALID_CONFIG, key + "=" + value + ": " + e.getMessage());
+}
+}
+
+/** Rejects an object with unknown fields, which would otherwise be ignored silently. */
     public static void expect(JsonNode object, String... known) {
         Set<String> names = new TreeSet<>(Set.of(known));
         for (Iterator<String> given = object.fieldNames(); given.hasNext(); ) {

@@ -1,13 +1,13 @@
 package io.braid.broker.http.api;
 
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
+import io.braid.broker.config.Times;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /** The query parameters of a URL. Immutable. */
 public final class Query {
@@ -85,22 +85,25 @@ public final class Query {
         throw HttpError.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
     }
 
-    /** Parses a timestamp for ListOffsets. Times before 1970 become 0, because negative values are special there. */
-    public static long searchTime(String text) {
-        return Math.max(0, time(text));
-    }
+    /** Parses the time at which a read starts. */
+public static long readTime(String text, long nowMs) {
+return parseTime(text, time -> Times.readPosition(time, nowMs, Optional.empty()));
+}
 
-    /** Parses epoch milliseconds or an ISO 8601 timestamp, and returns epoch milliseconds. */
-    public static long time(String text) {
-        if (text.matches("[0-9]{1,18}")) {
-            return Long.parseLong(text);
-        }
-        try {
-            // An unescaped + was decoded as a space.
-            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant().toEpochMilli();
-        } catch (DateTimeException | ArithmeticException e) {
-            throw HttpError.invalid(
-                    "\"" + text + "\" is neither epoch milliseconds nor a timestamp such as 2026-12-31T23:59:59Z");
-        }
-    }
+/** Parses the time of an offset reset or a deletion. */
+public static long searchTime(String text, long nowMs) {
+return parseTime(text, time -> Times.position(time, nowMs, Optional.empty()));
+}
+
+/** Parses the timestamp of a new record. */
+public static long time(String text) { return parseTime(text, Times::timestamp); }
+
+private static long parseTime(String text, ToLongFunction<String> parser) {
+try {
+// An unescaped + before the zone offset was decoded as a space.
+return parser.applyAsLong(text.replaceFirst("(:[\\d.]{2,12}) (?=\\d)", "$1+"));
+} catch (IllegalArgumentException e) {
+throw HttpError.invalid("\"" + text + "\" " + e.getMessage());
+}
+}
 }

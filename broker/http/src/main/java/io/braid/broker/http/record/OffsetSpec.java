@@ -26,7 +26,7 @@ public final class OffsetSpec {
                 return CompletableFuture.completedFuture(ends);
             }
             if (spec.startsWith("time:")) {
-                return source.offsets(partitions, Query.searchTime(spec.substring("time:".length())))
+                return source.offsets(partitions, Query.searchTime(spec.substring("time:".length()), source.nowMs()))
                         .thenApply(found -> {
                             Map<Integer, Long> offsets = new TreeMap<>(ends);
                             found.forEach((partition, offset) -> {

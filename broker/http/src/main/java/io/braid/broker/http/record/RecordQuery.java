@@ -102,7 +102,7 @@ record RecordQuery(
      *
      * @param last the id of the last event that a reconnecting client received
      */
-    static RecordQuery of(Query query, TopicImage topic, TopicTag tag, Optional<String> last) {
+    static RecordQuery of(Query query, TopicImage topic, TopicTag tag, Optional<String> last, long nowMs) {
         RangeSet partitions = selection(query, topic);
         String from = last.orElseGet(() -> query.text("from", "earliest"));
         Start start;
@@ -113,7 +113,7 @@ record RecordQuery(
         } else if (last.isPresent()) {
             start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)), ScanCursor.START);
         } else {
-            start = start(TopicTag.strip(from), partitions, topic);
+            start = start(TopicTag.strip(from), partitions, topic, nowMs);
         }
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
@@ -161,7 +161,7 @@ record RecordQuery(
         return partitions;
     }
 
-    private static Start start(String from, RangeSet partitions, TopicImage topic) {
+    private static Start start(String from, RangeSet partitions, TopicImage topic, long nowMs) {
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
@@ -169,7 +169,7 @@ record RecordQuery(
             return Start.at(StartKind.LATEST, 0);
         }
         if (from.startsWith("time:")) {
-            return Start.at(StartKind.TIME, Query.searchTime(from.substring("time:".length())));
+            return Start.at(StartKind.TIME, Query.readTime(from.substring("time:".length()), nowMs));
         }
         if (from.matches("last:[0-9]{1,4}")) {
             int records = Integer.parseInt(from.substring("last:".length()));
@@ -188,7 +188,7 @@ record RecordQuery(
             return new Start(StartKind.POSITIONS, 0, Positions.parse(from), ScanCursor.START);
         }
         throw HttpError.invalid("invalid from=" + from
-                + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, last:1 to last:"
+                + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, time:15m, last:1 to last:"
                 + MAX_LIMIT + ", or positions such as 0:17,3:5");
     }
 }

@@ -52,7 +52,9 @@ public final class RecordSource {
         return client.takeThrottleMs();
     }
 
-    TopicImage topic() {
+    long nowMs() { return client.runtime().wallMs(); }
+
+TopicImage topic() {
         return topic;
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.http.topic;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
@@ -58,7 +59,7 @@ public final class Settings {
                 .with("documentation", setting.documentation());
     }
 
-    /** Returns the {@code settings} field of a request. */
+    /** Returns the {@code settings} field of a request, with units converted to plain numbers. */
     public static Iterable<Map.Entry<String, JsonNode>> parse(JsonNode body) {
         JsonNode settings = body.get("settings");
         if (settings == null || settings.isNull()) {
@@ -71,6 +72,9 @@ public final class Settings {
             if (setting.getValue().isContainerNode()) {
                 throw HttpError.invalid("settings." + setting.getKey() + " must be a string or a number");
             }
+if (setting.getValue().isTextual()) {
+setting.setValue(TextNode.valueOf(Call.withoutUnit(setting.getKey(), setting.getValue().textValue())));
+}
         }
         return settings.properties();
     }
