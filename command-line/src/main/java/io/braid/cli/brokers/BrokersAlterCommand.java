@@ -7,7 +7,9 @@ import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
+import io.braid.cli.topics.TopicEffects;
 import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
@@ -51,6 +53,9 @@ final class BrokersAlterCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run() {
         if (id.isPresent() == all) {
@@ -63,7 +68,8 @@ final class BrokersAlterCommand extends ClientCommand {
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
         SortedMap<Integer, Config> running = BrokerSettings.of(admin, id);
         checkKeys(running.values());
-        changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
+        if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofSettings(admin, BrokerSettings.resource(id), changes)); }
+changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
         configs.keySet().forEach(key -> warnIfIneffective(key, running));
         print(
                 Fields.of("broker", id.orElse(null)).with("outcome", dryRun.outcome("altered")),

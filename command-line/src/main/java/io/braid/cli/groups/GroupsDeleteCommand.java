@@ -2,6 +2,7 @@ package io.braid.cli.groups;
 
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.protocol.json.Fields;
@@ -28,6 +29,9 @@ final class GroupsDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run() {
         Set<String> groups = new LinkedHashSet<>(names);
@@ -38,7 +42,8 @@ final class GroupsDeleteCommand extends ClientCommand {
             }
             return;
         }
-        var deleted =
+        confirmation.require(console, "deletes the offsets of " + String.join(", ", groups) + ", so consumers will replay or skip records according to auto.offset.reset");
+var deleted =
                 connect(GroupsClient.LONG_TIMEOUTS).deleteConsumerGroups(groups).deletedGroups();
         groups.forEach(group -> report(group, () -> KafkaFutures.await(deleted.get(group))));
     }

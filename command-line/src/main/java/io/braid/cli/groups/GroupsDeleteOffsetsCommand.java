@@ -4,6 +4,7 @@ import io.braid.broker.operations.GroupPartition;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.cli.topics.PartitionSelection;
@@ -48,11 +49,15 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run() {
         PartitionSelection selection = new PartitionSelection(topics);
         Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
-        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
+        if (!dryRun.isSet()) { confirmation.require(console, "deletes the offsets of " + group + " in " + String.join(", ", topics) + ", so consumers will replay or skip records according to auto.offset.reset"); }
+try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             Deletion deletion = new Deletion(admin, selection);
             try {
                 catalog.describe(group, deletion);

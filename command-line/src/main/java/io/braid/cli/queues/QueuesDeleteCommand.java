@@ -2,6 +2,7 @@ package io.braid.cli.queues;
 
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.cli.groups.GroupCatalog;
@@ -41,10 +42,14 @@ final class QueuesDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run() {
         Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
-        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
+        if (!dryRun.isSet()) { confirmation.require(console, "deletes the queues of " + String.join(", ", groups) + topic.map(name -> " in " + name).orElse("") + ", so workers will replay or skip records according to share.auto.offset.reset"); }
+try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             for (String group : groups) {
                 try {
                     check(catalog, group);

@@ -1,8 +1,10 @@
 package io.braid.cli.queues;
 
+import io.braid.broker.operations.Estimate;
 import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RedriveQueuesResponse;
 import io.braid.broker.share.QueueReport;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.protocol.json.Fields;
@@ -29,6 +31,9 @@ final class QueuesRedriveCommand extends ReportCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         if (dryRun.isSet()) {
@@ -37,7 +42,12 @@ final class QueuesRedriveCommand extends ReportCommand {
             finish(report.incomplete());
             return;
         }
-        printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
+        if (confirmation.isNeeded()) {
+QueueReport report = report(client, group, topic, 1);
+Estimate estimate = Estimate.ofReset(report.totals().deadLetters(), 0);
+confirmation.requireIfDestructive(console, () -> report.incomplete().isEmpty() ? estimate : estimate.withCaveat(report.incomplete()));
+}
+printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
                 .records());
     }
 

@@ -1,10 +1,12 @@
 package io.braid.cli.rules;
 
 import io.braid.broker.config.RuleName;
+import io.braid.broker.operations.Estimate;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Console;
+import io.braid.cli.topics.TopicEffects;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
@@ -49,7 +51,9 @@ final class Rules {
                 "prefix=" + prefix + " " + Fields.text(sorted));
     }
 
-    void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
+    Estimate effect(String prefix, ConfigChanges changes) { return new TopicEffects(options).ofSettings(admin, resource(prefix), changes); }
+
+void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
         changes.apply(admin, resource(prefix), validateOnly);
     }
 

@@ -3,6 +3,7 @@ package io.braid.cli.rules;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ final class RulesDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     @Override
     protected void run() throws InterruptedException, ExecutionException {
         Rules rules = new Rules(options, connect());
@@ -41,7 +45,9 @@ final class RulesDeleteCommand extends ClientCommand {
                 throw CliException.failed("the rule for " + prefix + " does not set " + key);
             }
         }
-        rules.alter(prefix, new ConfigChanges(Map.of(), keys.isEmpty() ? set : keys), dryRun.isSet());
+        ConfigChanges changes = new ConfigChanges(Map.of(), keys.isEmpty() ? set : keys);
+if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes)); }
+rules.alter(prefix, changes, dryRun.isSet());
         printChange(
                 dryRun,
                 "delete",

@@ -2,11 +2,13 @@ package io.braid.cli.rules;
 
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ConfigChanges;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.units.Units;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -29,11 +31,16 @@ final class RulesSetCommand extends ClientCommand {
                     + " or empty.topic.retention.ms. Values accept units, as in retention.ms=7d.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    @Override
+    @Mixin
+private Confirmation confirmation = new Confirmation();
+
+@Override
     protected void run() {
         settings = Units.plain(settings);
         Rules rules = new Rules(options, connect());
-        rules.alter(prefix, new ConfigChanges(settings, List.of()), false);
+        ConfigChanges changes = new ConfigChanges(settings, List.of());
+confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
+rules.alter(prefix, changes, false);
         rules.print(console, prefix, settings);
     }
 }

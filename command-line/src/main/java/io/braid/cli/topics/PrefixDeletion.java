@@ -2,15 +2,13 @@ package io.braid.cli.topics;
 
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.Failure;
 import io.braid.cli.console.Progress;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -108,18 +106,6 @@ final class PrefixDeletion {
         if (!Progress.isTerminal(INPUT)) {
             throw CliException.usage(found + ": pass --yes to delete them and all their records");
         }
-        console.err().print(found + ". Delete them and all their records? Type yes to confirm: ");
-        console.err().flush();
-        try {
-            StringBuilder response = new StringBuilder();
-            for (int next = console.in().read();
-                    next >= 0 && next != '\n';
-                    next = console.in().read()) {
-                response.append(new String(new byte[] {(byte) next}, StandardCharsets.ISO_8859_1));
-            }
-            return response.toString().trim().equalsIgnoreCase("yes");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+        return Confirmation.ask(console, found + ". Delete them and all their records? This " + new TopicEffects(options).ofPrefixDeletion(prefix).text() + ".");
+}
 }

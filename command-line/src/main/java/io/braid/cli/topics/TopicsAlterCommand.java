@@ -6,6 +6,7 @@ import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.cli.operator.OperatorClient;
@@ -62,6 +63,9 @@ final class TopicsAlterCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
+@Mixin
+private Confirmation confirmation = new Confirmation();
+
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     @Override
@@ -76,7 +80,9 @@ final class TopicsAlterCommand extends ClientCommand {
         try {
             ConfigChanges changes = new ConfigChanges(configs, deleted);
             if (!changes.isEmpty()) {
-                changes.apply(admin, new ConfigResource(ConfigResource.Type.TOPIC, name), dryRun.isSet());
+                ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofSettings(admin, topic, changes)); }
+changes.apply(admin, topic, dryRun.isSet());
             }
             partitions.ifPresent(count -> addPartitions(admin, count));
         } catch (KafkaException e) {

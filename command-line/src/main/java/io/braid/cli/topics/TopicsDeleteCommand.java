@@ -4,6 +4,7 @@ import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.protocol.json.Fields;
@@ -31,14 +32,14 @@ final class TopicsDeleteCommand extends ClientCommand {
                     + " asks for confirmation.")
     private String prefix;
 
-    @Option(names = "--yes", description = "With --prefix, do not ask for confirmation.")
-    private boolean yes;
-
     @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.")
     private boolean ifExists;
 
     @Mixin
     private DryRun dryRun = new DryRun();
+
+@Mixin
+private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -47,7 +48,7 @@ final class TopicsDeleteCommand extends ClientCommand {
         }
         if (prefix != null) {
             PrefixDeletion deletion = new PrefixDeletion(console, options, prefix);
-            exitWith(dryRun.isSet() ? deletion.plan() : deletion.run(yes));
+            exitWith(dryRun.isSet() ? deletion.plan() : deletion.run(confirmation.isGiven()));
             return;
         }
         Set<String> topics = new LinkedHashSet<>(names);
@@ -59,7 +60,8 @@ final class TopicsDeleteCommand extends ClientCommand {
             }
             return;
         }
-        var deleted = connect(ClientOptions.SHORT_TIMEOUTS).deleteTopics(topics).topicNameValues();
+        confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofDeletion(topics));
+var deleted = connect(ClientOptions.SHORT_TIMEOUTS).deleteTopics(topics).topicNameValues();
         for (String topic : topics) {
             try {
                 KafkaFutures.await(deleted.get(topic));
