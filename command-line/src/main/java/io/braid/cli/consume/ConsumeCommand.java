@@ -51,7 +51,7 @@ public final class ConsumeCommand extends ClientCommand {
         private boolean fromBeginning;
 
         @Option(
-                names = "--offset",
+                names = {"-o", "--offset"},
                 paramLabel = "OFFSET",
                 converter = StartOffset.Converter.class,
                 description =
@@ -91,7 +91,7 @@ public final class ConsumeCommand extends ClientCommand {
     private Long untilMs;
 
     @Option(
-            names = "--group",
+            names = {"-g", "--group"},
             paramLabel = "GROUP",
             description = "Join this consumer group, resume at its offsets, and commit the printed records."
                     + " --from-beginning applies to partitions without a committed offset.")
@@ -112,17 +112,17 @@ public final class ConsumeCommand extends ClientCommand {
     private Optional<String> isolation = Optional.empty();
 
     @Option(
-            names = "--partition",
+            names = {"-p", "--partition"},
             paramLabel = "N",
             split = ",",
             description = "Comma-separated partitions to read. Default: all.")
     private List<Integer> partitions = new ArrayList<>();
 
-    @Option(names = "--max", paramLabel = "N", description = "Exit after N records.")
+    @Option(names = {"-n", "-c", "--max"}, paramLabel = "N", description = "Exit after N records.")
     private Optional<Long> max = Optional.empty();
 
     @Option(
-            names = "--exit-at-end",
+            names = {"-e", "--exit-at-end"},
             description = "Exit after reading the records that existed when the command started.")
     private boolean exitAtEnd;
 

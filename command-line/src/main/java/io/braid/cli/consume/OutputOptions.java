@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 final class OutputOptions {
 
     @Option(
-            names = "--format",
+            names = {"-f", "--format"},
             paramLabel = "FORMAT",
             description = "Print each record in this format, such as '%%p:%%o %%k=%%v\\n'. Placeholders: %%t topic, %%p"
                     + " partition, %%o offset, %%T timestamp in milliseconds, %%d timestamp in UTC, %%k key, %%v value,"
@@ -20,7 +20,7 @@ final class OutputOptions {
     private Optional<String> format = Optional.empty();
 
     @Option(
-            names = "--key-separator",
+            names = {"-K", "--key-separator"},
             paramLabel = "TEXT",
             description = "Print the key and this separator before the value.")
     private Optional<String> keySeparator = Optional.empty();

@@ -19,14 +19,14 @@ public record StartOffset(Kind kind, long value) {
     public static final StartOffset EARLIEST = new StartOffset(Kind.EARLIEST, 0);
     public static final StartOffset LATEST = new StartOffset(Kind.LATEST, 0);
 
-    /** Parses {@code earliest}, {@code latest}, {@code N} or {@code -N}. */
+    /** Parses {@code earliest}, {@code latest}, {@code N} or {@code -N}, and the names that kcat and rpk use for the first two. */
     public static final class Converter implements ITypeConverter<StartOffset> {
         @Override
         public StartOffset convert(String text) {
-            if (text.equals("earliest")) {
+            if (text.matches("earliest|beginning|start")) {
                 return EARLIEST;
             }
-            if (text.equals("latest")) {
+            if (text.matches("latest|end")) {
                 return LATEST;
             }
             try {

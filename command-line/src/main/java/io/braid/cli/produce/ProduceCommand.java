@@ -8,8 +8,6 @@ import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.Serializer;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.ZoneId;
 import java.util.Map;
@@ -46,18 +44,11 @@ public final class ProduceCommand extends ClientCommand {
     @Mixin
     private JsonInputOptions jsonInput = new JsonInputOptions();
 
-    @Option(
-            names = "--key-separator",
-            paramLabel = "TEXT",
-            defaultValue = "",
-            description = "The separator between key and value in each line, such as ':'. Default: lines have no key.")
-    private String keySeparator;
+    @Mixin
+private LineOptions lineInput = new LineOptions();
 
-    @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
-    private boolean raw;
-
-    @Option(
-            names = "--partition",
+@Option(
+            names = {"-p", "--partition"},
             paramLabel = "N",
             description = "The partition to write to. Default: chosen by key, or spread across partitions for lines"
                     + " without a key.")
@@ -79,7 +70,7 @@ public final class ProduceCommand extends ClientCommand {
     private String acks;
 
     @Option(
-            names = "--compression",
+            names = {"-z", "--compression"},
             paramLabel = "CODEC",
             defaultValue = "none",
             description = "The compression codec: none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
@@ -91,17 +82,16 @@ public final class ProduceCommand extends ClientCommand {
     @Override
     protected void run() throws IOException {
         LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
-        InputStream in = raw ? console.in() : MarkedText.of(console.in(), MAX_LINE_BYTES);
-        LineReader lines = new LineReader(in, MAX_LINE_BYTES);
-        if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
+        LineReader lines = lineInput.reader(console.in(), MAX_LINE_BYTES);
+if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
             throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
         }
-        try (Producer<byte[], byte[]> producer = producer()) {
+        try (Producer<byte[], byte[]> producer = producer(); NewTargets targets = new NewTargets(console, options, jsonInput::sourceOf, producer::partitionCount)) {
             Optional<ConditionalAppendSender> together =
                     end.map(offset -> new ConditionalAppendSender(producer, offset, MAX_REQUEST_BYTES));
             RecordSender target = together.<RecordSender>map(all -> all).orElse(producer::send);
             LineProducer sender = new LineProducer(
-                    jsonInput.enabled() ? new PartitionCheck(target, producer::partitionCount) : target,
+                    jsonInput.enabled() ? targets.before(target) : target,
                     together.<Runnable>map(all -> all::flush).orElse(producer::flush),
                     format,
                     topic,
@@ -117,15 +107,12 @@ public final class ProduceCommand extends ClientCommand {
             throw CliException.usage("--partition must not be negative");
         }
         if (jsonInput.enabled()) {
-            if (raw || !keySeparator.isEmpty()) {
-                throw CliException.usage("--from-json cannot be combined with --key-separator or --raw");
-            }
-            return jsonInput.format(topic, fixed);
+            return lineInput.json(jsonInput.format(topic, fixed));
         }
         jsonInput.requireUnused();
         String name = topic.orElseThrow(
                 () -> CliException.usage("Missing required parameter: 'TOPIC'; see braid produce --help"));
-        return LineFormat.plain(name, fixed, keySeparator.getBytes(StandardCharsets.UTF_8));
+        return lineInput.plain(console, name, fixed);
     }
 
     private Producer<byte[], byte[]> producer() {

@@ -36,11 +36,11 @@ final class TopicsAlterCommand extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name = "";
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Increase the partition count to N.")
+    @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "Increase the partition count to N.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
-            names = "--replication-factor",
+            names = {"-r", "--replication-factor"},
             paramLabel = "N",
             description = "Increase the replication factor to N. Applies to all topics in the topic's pool; 'braid"
                     + " topics move' changes only one topic.")
@@ -54,7 +54,7 @@ final class TopicsAlterCommand extends ClientCommand {
                     + " can lose acknowledged records. Applies to all topics in the topic's pool.")
     private Optional<Boolean> uncleanElection = Optional.empty();
 
-    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "Set a topic config, such as retention.ms=7d.")
+    @Option(names = {"-c", "--config"}, paramLabel = "KEY=VALUE", description = "Set a topic config, such as retention.ms=7d.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(names = "--delete-config", paramLabel = "KEY", description = "Reset a topic config to its default.")

@@ -27,13 +27,13 @@ final class TopicsCreateCommand extends ClientCommand {
     private List<String> names = new ArrayList<>();
 
     @Option(
-            names = "--partitions",
+            names = {"-p", "--partitions"},
             paramLabel = "N",
             description = "The number of partitions. Default: the broker's num.partitions.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
-            names = "--replication-factor",
+            names = {"-r", "--replication-factor"},
             paramLabel = "N",
             description = "The number of replicas. Default: the broker's default.replication.factor.")
     private Optional<Short> replicationFactor = Optional.empty();
@@ -45,7 +45,7 @@ final class TopicsCreateCommand extends ClientCommand {
     private Optional<String> viewOf = Optional.empty();
 
     @Option(
-            names = "--config",
+            names = {"-c", "--config"},
             paramLabel = "KEY=VALUE",
             description = "A topic config, such as retention.ms=7d. See docs/reference/configuration.md.")
     private Map<String, String> configs = new LinkedHashMap<>();
