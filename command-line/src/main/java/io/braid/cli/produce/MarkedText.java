@@ -21,7 +21,7 @@ import java.util.Optional;
  * <p>Binary data can start with the same bytes, so the first line decides: unless it is text, the whole input is left unchanged.
  * A later line that cannot be decoded keeps its bytes. Confined to one thread.
  */
-final class MarkedText extends InputStream {
+public final class MarkedText extends InputStream {
     private static final List<Charset> CHARSETS =
             List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
     private static final int MAX_MARK_BYTES = 3;
@@ -46,7 +46,7 @@ final class MarkedText extends InputStream {
      *
      * @param maxLineBytes the longest line to convert, in the input's encoding
      */
-    static InputStream of(InputStream in, int maxLineBytes) throws IOException {
+    public static InputStream of(InputStream in, int maxLineBytes) throws IOException {
         PushbackInputStream all = new PushbackInputStream(in, MAX_MARK_BYTES);
         for (Charset charset : CHARSETS) {
             if (skip(all, mark(charset))) {

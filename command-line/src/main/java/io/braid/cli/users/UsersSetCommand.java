@@ -3,11 +3,14 @@ package io.braid.cli.users;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
+import io.braid.cli.produce.MarkedText;
 import io.braid.cli.secure.SecretFile;
 import io.braid.protocol.json.Fields;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 final class UsersSetCommand extends ClientCommand {
     private static final int ITERATIONS = 4096;
+private static final int MAX_LINE_BYTES = 1 << 20;
     private static final List<ScramMechanism> MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
@@ -88,11 +92,17 @@ final class UsersSetCommand extends ClientCommand {
             }
             return requireNonEmpty(typed == null ? "" : new String(typed));
         }
-        String line = new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8)).readLine();
-        return requireNonEmpty(line == null ? "" : line);
-    }
+        // ISO 8859-1 preserves the bytes, so that only the first line must be valid UTF-8.
+InputStream in = MarkedText.of(console.in(), MAX_LINE_BYTES);
+String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1)).readLine();
+try {
+return requireNonEmpty(StandardCharsets.UTF_8.newDecoder().decode(StandardCharsets.ISO_8859_1.encode(line == null ? "" : line)).toString());
+} catch (CharacterCodingException e) {
+throw CliException.usage("the password is not valid UTF-8; convert the input to UTF-8");
+}
+}
 
-    private static String requireNonEmpty(String password) {
+private static String requireNonEmpty(String password) {
         if (password.isEmpty()) {
             throw CliException.usage("the password is empty");
         }

@@ -10,30 +10,29 @@ import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.security.scram.ScramCredential;
-import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
-import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The users that are created in a cluster that has none, because otherwise nobody could authenticate to create the
- * first user. They come from a file with one line per user, in the format of Kafka's tools:
+ * first user. They come from a file with lines in the format of Kafka's tools:
  * {@code admin=SCRAM-SHA-256=[password=...]}, or with the stored form of the credential. Immutable.
  */
 public final class InitialUsers {
-    private static final Pattern CREDENTIAL = Pattern.compile("\\s*+,?+\\s*+(SCRAM-SHA-\\d+)=\\[([^]]*)]");
-    private static final Pattern OPTIONS = Pattern.compile("(?:iterations=(\\d+),)?password=(.+)");
-    private static final int ITERATIONS = 4096;
+    private static final Logger log = LoggerFactory.getLogger(InitialUsers.class);
+private static final Pattern LOST_BACKSLASH = Pattern.compile("password=[^]\\n\\\\]*+\\\\[^u\\r\\n]");
 
-    private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
+private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
 
     private InitialUsers(Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         this.users = users;
@@ -66,12 +65,20 @@ public final class InitialUsers {
 
     private static Map<String, Map<ScramMechanism, Optional<ScramCredential>>> parse(String text) throws IOException {
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = new TreeMap<>();
-        Properties lines = new Properties();
-        lines.load(new StringReader(text));
-        for (String user : lines.stringPropertyNames()) {
-            users.put(user, credentials(user, lines.getProperty(user).strip()));
-        }
-        if (users.isEmpty()) {
+        if (LOST_BACKSLASH.matcher(text.replace("\\\\", "")).find()) {
+log.warn("event=initial_user_ambiguous a backslash in a password starts an escape sequence; write two for a literal backslash");
+}
+for (Map.Entry<String, String> line : lines(text)) {
+for (InitialCredential one : InitialCredential.parse(line.getKey(), line.getValue())) {
+var credentials = users.computeIfAbsent(one.user(), user -> new EnumMap<>(ScramMechanism.class));
+// Not an error: nodes read the file at every start, long after the users were created.
+if (credentials.containsKey(one.mechanism())) {
+log.warn("event=initial_user_ambiguous user={} mechanism={} only the last password applies; remove the others", one.user(), one.mechanism().mechanismName());
+}
+credentials.put(one.mechanism(), Optional.of(one.credential()));
+}
+}
+if (users.isEmpty()) {
             throw new IOException("the file defines no users");
         }
         return users;
@@ -84,53 +91,23 @@ public final class InitialUsers {
                 : Optional.of(ScramUsers.alter(runtime, image, users));
     }
 
-    private static Map<ScramMechanism, Optional<ScramCredential>> credentials(String user, String text)
-            throws IOException {
-        Map<ScramMechanism, Optional<ScramCredential>> credentials = new HashMap<>();
-        Matcher next = CREDENTIAL.matcher(text);
-        int end = 0;
-        while (next.region(end, text.length()).lookingAt()) {
-            ScramMechanism mechanism = ScramMechanism.forMechanismName(next.group(1));
-            if (mechanism == null) {
-                break;
-            }
-            credentials.put(mechanism, Optional.of(credential(user, mechanism, next.group(2))));
-            end = next.end();
-        }
-        if (credentials.isEmpty() || end < text.length()) {
-            throw new IOException(
-                    "the line for " + user + " must have the form " + user + "=SCRAM-SHA-256=[password=...]");
-        }
-        return credentials;
-    }
+    /** Parses properties, and keeps repeated keys. Concatenated files can have a byte order mark on any line. */
+private static List<Map.Entry<String, String>> lines(String text) throws IOException {
+List<Map.Entry<String, String>> lines = new ArrayList<>();
+Properties collector = new Properties() {
+private static final long serialVersionUID = 1L;
 
-    private static void requireIterations(ScramMechanism mechanism, int iterations) {
-        if (iterations < mechanism.minIterations() || iterations > mechanism.maxIterations()) {
-            throw new IllegalArgumentException("iterations");
-        }
-    }
+@Override
+public synchronized Object put(Object key, Object value) {
+lines.add(Map.entry(key.toString(), value.toString().strip()));
+return null;
+}
+};
+collector.load(new StringReader(text.replaceAll("(?m)^\uFEFF", "")));
+return lines;
+}
 
-    private static ScramCredential credential(String user, ScramMechanism mechanism, String options)
-            throws IOException {
-        Matcher password = OPTIONS.matcher(options);
-        try {
-            if (password.matches()) {
-                int iterations = password.group(1) == null ? ITERATIONS : Integer.parseInt(password.group(1));
-                // Checked first, because the hashing time grows with the count.
-                requireIterations(mechanism, iterations);
-                return new ScramFormatter(mechanism).generateCredential(password.group(2), iterations);
-            }
-            ScramCredential stored = ScramCredentialUtils.credentialFromString(options);
-            requireIterations(mechanism, stored.iterations());
-            return stored;
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    "the credential of " + user + " must be [password=...] or [iterations=N,password=...] with N from "
-                            + mechanism.minIterations() + " to " + mechanism.maxIterations());
-        }
-    }
-
-    private static IOException problem(ConfigKey<?> key, String value, Exception cause) {
+private static IOException problem(ConfigKey<?> key, String value, Exception cause) {
         return new IOException(new ConfigProblem(key.name(), value, String.valueOf(cause.getMessage())).message());
     }
 }
