@@ -360,6 +360,42 @@ class ProduceAndConsumeTest {
     }
 
     @Test
+    void prefixCopyGetsTheSourcesPartitions() {
+        lines("topics create sales.eu -p 4 -r 1");
+        load("sales.eu", "{'partition':0,'value':'a'}", "{'partition':2,'value':'b'}");
+        String[] dump = lines("consume --prefix sales. -o beginning -e --json").stream()
+                .sorted()
+                .toArray(String[]::new);
+
+        load("--replace-prefix sales.=archive.", dump);
+        assertThat(run(String.join("\n", dump), "produce elsewhere --from-json").err())
+                .contains("get only the partitions");
+
+        assertThat(lines("topics describe archive.eu").get(0)).contains("partitions=4");
+        assertThat(lines("consume archive.eu elsewhere -o start -e -f %p%v\\n"))
+                .containsExactlyInAnyOrder("0a", "0a", "2b", "2b");
+    }
+
+    @Test
+    void keyAndHeadersApplyToEveryLine() {
+        assertThat(run("a\nb\nc\n", "produce tagged -p 0 -k id -H url=a:b=c --header from:rpk")
+                        .err())
+                .isEmpty();
+
+        assertThat(lines("consume tagged -p 0 -o -2 -n 1 -f %k|%v|%h")).containsExactly("id|b|url=a:b=c,from=rpk");
+    }
+
+    @Test
+    void blankLinesAreSkippedAndCarriageReturnsAreReported() {
+        String text = "k:a\r\nk:b\r\n\r\n\n";
+
+        assertThat(run(text, "produce windows -K :").err()).containsOnlyOnce("--crlf");
+        assertThat(run(text, "produce windows -K : --crlf").err()).isEmpty();
+        assertThat(run("k:c\r\n", "produce windows -K : --raw").err()).isEmpty();
+        assertThat(lines("consume windows -o 0 -e -f %V")).containsExactly("22112");
+    }
+
+    @Test
     void missingPartitionIsReportedUnlessRecordsAreRepartitioned() {
         run("", "topics create narrow --partitions 1");
         String line = "{\"partition\":2,\"key\":\"k\",\"value\":null}";
@@ -498,6 +534,8 @@ class ProduceAndConsumeTest {
                 "consume t --schema-registry file:/schemas  | must be a list of http or https URLs",
                 "consume t --isolation strict               | --isolation must be",
                 "produce                                    | Missing required parameter",
+                "produce t -k a -K :                        | both set the key",
+                "produce t -H a:b=c                         | --header must be NAME=VALUE",
                 "produce t --repartition                    | require --from-json",
                 "produce --from-json --replace-prefix a     | must be OLD=NEW",
             })

@@ -53,8 +53,8 @@ final class BrokersAlterCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -68,8 +68,11 @@ private Confirmation confirmation = new Confirmation();
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
         SortedMap<Integer, Config> running = BrokerSettings.of(admin, id);
         checkKeys(running.values());
-        if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofSettings(admin, BrokerSettings.resource(id), changes)); }
-changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
+        if (!dryRun.isSet()) {
+            confirmation.requireIfDestructive(
+                    console, () -> new TopicEffects(options).ofSettings(admin, BrokerSettings.resource(id), changes));
+        }
+        changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
         configs.keySet().forEach(key -> warnIfIneffective(key, running));
         print(
                 Fields.of("broker", id.orElse(null)).with("outcome", dryRun.outcome("altered")),

@@ -8,40 +8,54 @@ import picocli.CommandLine.Option;
 
 /** Asks a user at a terminal to confirm a change that deletes or replays records; a picocli mixin. */
 public final class Confirmation {
-@Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
-private boolean given;
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
+    private boolean given;
 
-public boolean isGiven() { return given; }
+    public boolean isGiven() {
+        return given;
+    }
 
-/** Returns false in scripts, which redirect a stream and could not see or answer the question. */
-public boolean isNeeded() { return !given && Progress.isTerminal(0) && Progress.isTerminal(1) && Progress.isTerminal(2); }
+    /** Returns false in scripts, which redirect a stream and could not see or answer the question. */
+    public boolean isNeeded() {
+        return !given && Progress.isTerminal(0) && Progress.isTerminal(1) && Progress.isTerminal(2);
+    }
 
-/** Estimates a change only if there is a user to ask, and asks only if the change is destructive. */
-public void requireIfDestructive(Console console, Supplier<Estimate> effect) {
-Estimate estimate = isNeeded() ? effect.get() : Estimate.NONE;
-if (estimate.destructive()) { require(console, estimate.text()); }
-}
+    /** Estimates a change only if there is a user to ask, and asks only if the change is destructive. */
+    public void requireIfDestructive(Console console, Supplier<Estimate> effect) {
+        Estimate estimate = isNeeded() ? effect.get() : Estimate.NONE;
+        if (estimate.destructive()) {
+            require(console, estimate.text());
+        }
+    }
 
-/**
- * Shows the effect of a change, which continues "This ...", and waits for the user's response.
- *
- * @throws CliException if the user declines
- */
-public void require(Console console, String effect) {
-if (isNeeded() && !ask(console, "This " + effect + ".")) { throw CliException.failed("nothing was changed"); }
-}
+    /**
+     * Shows the effect of a change, which continues "This ...", and waits for the user's response.
+     *
+     * @throws CliException if the user declines
+     */
+    public void require(Console console, String effect) {
+        if (isNeeded() && !ask(console, "This " + effect + ".")) {
+            throw CliException.failed("nothing was changed");
+        }
+    }
 
-/** Prints a question, and returns whether the next line of input is "yes". */
-public static boolean ask(Console console, String question) {
-console.flush();
-console.err().print(question + " Type yes to confirm: ");
-console.err().flush();
-try {
-StringBuilder response = new StringBuilder();
-for (int next = console.in().read(); next >= 0 && next != '\n'; next = console.in().read()) { response.append((char) next); }
-return response.toString().strip().equalsIgnoreCase("yes");
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    /** Prints a question, and returns whether the next line of input is "yes". */
+    public static boolean ask(Console console, String question) {
+        console.flush();
+        console.err().print(question + " Type yes to confirm: ");
+        console.err().flush();
+        try {
+            StringBuilder response = new StringBuilder();
+            for (int next = console.in().read();
+                    next >= 0 && next != '\n';
+                    next = console.in().read()) {
+                response.append((char) next);
+            }
+            return response.toString().strip().equalsIgnoreCase("yes");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 }

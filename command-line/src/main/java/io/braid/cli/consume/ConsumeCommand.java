@@ -118,7 +118,10 @@ public final class ConsumeCommand extends ClientCommand {
             description = "Comma-separated partitions to read. Default: all.")
     private List<Integer> partitions = new ArrayList<>();
 
-    @Option(names = {"-n", "-c", "--max"}, paramLabel = "N", description = "Exit after N records.")
+    @Option(
+            names = {"-n", "-c", "--max"},
+            paramLabel = "N",
+            description = "Exit after N records.")
     private Optional<Long> max = Optional.empty();
 
     @Option(

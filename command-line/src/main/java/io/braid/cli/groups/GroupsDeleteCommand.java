@@ -29,8 +29,8 @@ final class GroupsDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -42,8 +42,11 @@ private Confirmation confirmation = new Confirmation();
             }
             return;
         }
-        confirmation.require(console, "deletes the offsets of " + String.join(", ", groups) + ", so consumers will replay or skip records according to auto.offset.reset");
-var deleted =
+        confirmation.require(
+                console,
+                "deletes the offsets of " + String.join(", ", groups)
+                        + ", so consumers will replay or skip records according to auto.offset.reset");
+        var deleted =
                 connect(GroupsClient.LONG_TIMEOUTS).deleteConsumerGroups(groups).deletedGroups();
         groups.forEach(group -> report(group, () -> KafkaFutures.await(deleted.get(group))));
     }

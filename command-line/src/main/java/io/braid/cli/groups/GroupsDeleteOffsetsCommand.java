@@ -49,15 +49,20 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
         PartitionSelection selection = new PartitionSelection(topics);
         Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
-        if (!dryRun.isSet()) { confirmation.require(console, "deletes the offsets of " + group + " in " + String.join(", ", topics) + ", so consumers will replay or skip records according to auto.offset.reset"); }
-try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
+        if (!dryRun.isSet()) {
+            confirmation.require(
+                    console,
+                    "deletes the offsets of " + group + " in " + String.join(", ", topics)
+                            + ", so consumers will replay or skip records according to auto.offset.reset");
+        }
+        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             Deletion deletion = new Deletion(admin, selection);
             try {
                 catalog.describe(group, deletion);

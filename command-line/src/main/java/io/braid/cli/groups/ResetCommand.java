@@ -75,8 +75,8 @@ public abstract class ResetCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Print the new offsets without committing them.")
     private boolean dryRun;
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -84,12 +84,14 @@ private Confirmation confirmation = new Confirmation();
         try (GroupsClient client = new GroupsClient(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
             checkGroup();
-            if (!dryRun) { confirmation.requireIfDestructive(console, () -> estimate(client, selection)); }
-forEachChunk(client, selection, (partitions, committed) -> {
-reset(client, partitions, committed);
-progress.add(partitions.size());
-});
-} catch (GroupIdNotFoundException e) {
+            if (!dryRun) {
+                confirmation.requireIfDestructive(console, () -> estimate(client, selection));
+            }
+            forEachChunk(client, selection, (partitions, committed) -> {
+                reset(client, partitions, committed);
+                progress.add(partitions.size());
+            });
+        } catch (GroupIdNotFoundException e) {
             throw CliException.failed("group " + group + " does not exist; pass --topic to create it with offsets", e);
         } catch (UnknownMemberIdException | GroupNotEmptyException | GroupAuthorizationException e) {
             throw CliException.failed(Failure.ofGroup(group, e), e);
@@ -122,35 +124,46 @@ progress.add(partitions.size());
     }
 
     /** Passes the selected partitions to {@code each}, with the group's offsets in them. */
-private void forEachChunk(GroupsClient client, PartitionSelection selection, BiConsumer<List<TopicPartition>, Map<TopicPartition, Long>> each) {
-if (topics.isEmpty()) { allOffsets(client, group, committed -> each.accept(List.copyOf(committed.keySet()), committed)); }
-selection.chunks(options).forEach(some -> each.accept(some, offsets(client, group, some)));
-}
+    private void forEachChunk(
+            GroupsClient client,
+            PartitionSelection selection,
+            BiConsumer<List<TopicPartition>, Map<TopicPartition, Long>> each) {
+        if (topics.isEmpty()) {
+            allOffsets(client, group, committed -> each.accept(List.copyOf(committed.keySet()), committed));
+        }
+        selection.chunks(options).forEach(some -> each.accept(some, offsets(client, group, some)));
+    }
 
-/** Counts only the partitions in which the group already has an offset. */
-private Estimate estimate(GroupsClient client, PartitionSelection selection) {
-long[] replayed = {0};
-long[] skipped = {0};
-Set<String> caveats = new TreeSet<>();
-forEachChunk(client, selection, (partitions, committed) -> {
-Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), committed);
-Map<TopicPartition, Long> starts = client.offsets(plan.keySet(), OffsetLookup.EARLIEST);
-plan.forEach((partition, offset) -> {
-long shift = offset - Math.max(committed.get(partition), starts.getOrDefault(partition, 0L));
-replayed[0] += Math.max(0, -shift);
-skipped[0] += Math.max(0, shift);
-});
-if (!client.shiftInViews(plan, 0).isEmpty()) { caveats.add("at most, because the offsets of a view have gaps"); }
-if (forShareGroups() && !plan.isEmpty()) { caveats.add("the queues also forget later acknowledgments, retries and dead letters"); }
-});
-Estimate estimate = Estimate.ofReset(replayed[0], skipped[0]);
-return caveats.isEmpty() ? estimate : estimate.withCaveat(String.join("; ", caveats));
-}
+    /** Counts only the partitions in which the group already has an offset. */
+    private Estimate estimate(GroupsClient client, PartitionSelection selection) {
+        long[] replayed = {0};
+        long[] skipped = {0};
+        Set<String> caveats = new TreeSet<>();
+        forEachChunk(client, selection, (partitions, committed) -> {
+            Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), committed);
+            Map<TopicPartition, Long> starts = client.offsets(plan.keySet(), OffsetLookup.EARLIEST);
+            plan.forEach((partition, offset) -> {
+                long shift = offset - Math.max(committed.get(partition), starts.getOrDefault(partition, 0L));
+                replayed[0] += Math.max(0, -shift);
+                skipped[0] += Math.max(0, shift);
+            });
+            if (!client.shiftInViews(plan, 0).isEmpty()) {
+                caveats.add("at most, because the offsets of a view have gaps");
+            }
+            if (forShareGroups() && !plan.isEmpty()) {
+                caveats.add("the queues also forget later acknowledgments, retries and dead letters");
+            }
+        });
+        Estimate estimate = Estimate.ofReset(replayed[0], skipped[0]);
+        return caveats.isEmpty() ? estimate : estimate.withCaveat(String.join("; ", caveats));
+    }
 
-private Map<TopicPartition, Long> plan(GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
-Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIEST);
+    private Map<TopicPartition, Long> plan(
+            GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
+        Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIEST);
         Map<TopicPartition, Long> end = client.offsets(partitions, OffsetLookup.LATEST);
-        Map<TopicPartition, Long> timed = target.time.map(ms -> client.offsets(partitions, ms)).orElse(Map.of());
+        Map<TopicPartition, Long> timed =
+                target.time.map(ms -> client.offsets(partitions, ms)).orElse(Map.of());
         Map<TopicPartition, Long> inViews = shiftInViews(client, committed, end);
         Map<TopicPartition, Long> plan = new HashMap<>();
         for (TopicPartition tp : partitions) {
@@ -162,11 +175,11 @@ Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIE
             }
         }
         return plan;
-}
+    }
 
-private void reset(GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
-Map<TopicPartition, Long> plan = plan(client, partitions, committed);
-if (!dryRun && !plan.isEmpty()) {
+    private void reset(GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
+        Map<TopicPartition, Long> plan = plan(client, partitions, committed);
+        if (!dryRun && !plan.isEmpty()) {
             store(client, group, plan);
         }
         for (TopicPartition tp : partitions) {

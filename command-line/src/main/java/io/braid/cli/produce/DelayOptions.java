@@ -18,6 +18,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The options that delay the delivery of records to share groups; a picocli mixin. */
 final class DelayOptions {
     private static final Set<String> HEADERS = Set.of(ShareExtensions.DELIVER_AT, ShareExtensions.DELIVER_AFTER);
+
     @Option(
             names = "--delay",
             paramLabel = "DURATION",
@@ -70,13 +71,15 @@ final class DelayOptions {
 
     private static long parseTime(String text, Clock clock) {
         try {
-return Math.max(0, Times.epochMs(text, Optional.of(clock.getZone())));
-} catch (IllegalArgumentException e) {
-throw CliException.usage("--deliver-at must be a time such as 2027-01-31T10:00:00Z, or epoch seconds or milliseconds, not " + text + "; for a duration, use --delay");
-}
-}
+            return Math.max(0, Times.epochMs(text, Optional.of(clock.getZone())));
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage(
+                    "--deliver-at must be a time such as 2027-01-31T10:00:00Z, or epoch seconds or milliseconds, not "
+                            + text + "; for a duration, use --delay");
+        }
+    }
 
-private static ProducerRecord<byte[], byte[]> with(ProducerRecord<byte[], byte[]> record, String name, long ms) {
+    private static ProducerRecord<byte[], byte[]> with(ProducerRecord<byte[], byte[]> record, String name, long ms) {
         List<RecordHeader> headers = new ArrayList<>(record.headers());
         headers.removeIf(header -> HEADERS.contains(header.key()));
         headers.add(new RecordHeader(name, Long.toString(ms).getBytes(StandardCharsets.UTF_8)));

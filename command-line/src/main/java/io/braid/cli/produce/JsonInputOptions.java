@@ -11,8 +11,9 @@ final class JsonInputOptions {
 
     @Option(
             names = "--from-json",
-            description = "Read the output of braid consume --json or kcat -J, and keep each record's key, value, headers,"
-                    + " timestamp and partition. Without TOPIC, also keep its topic.")
+            description =
+                    "Read the output of braid consume --json or kcat -J, and keep each record's key, value, headers,"
+                            + " timestamp and partition. Without TOPIC, also keep its topic.")
     private boolean enabled;
 
     @Option(
@@ -55,12 +56,12 @@ final class JsonInputOptions {
     }
 
     /** Reverses {@code --replace-prefix}. */
-String sourceOf(String target) {
-String[] prefixes = replacement.orElse("=").split("=", -1);
-return prefixes[0] + target.substring(prefixes[1].length());
-}
+    String sourceOf(String target) {
+        String[] prefixes = replacement.orElse("=").split("=", -1);
+        return prefixes[0] + target.substring(prefixes[1].length());
+    }
 
-private static String rename(String topic, String from, String to) {
+    private static String rename(String topic, String from, String to) {
         if (topic.isEmpty()) {
             throw new IllegalArgumentException("has no topic; add the field, or pass TOPIC");
         }

@@ -31,32 +31,39 @@ final class JsonLine {
     private static final long NO_TIMESTAMP = -1;
 
     private static final Map<String, String> KCAT_NAMES = Map.of("payload", "value", "ts", "timestamp");
-private static final String NOT_UTF_8 = "is not UTF-8; convert the input, for example with iconv -f WINDOWS-1252 -t UTF-8, or use valueBase64 for binary data";
-private static final String INVALID_HEADERS = "has invalid headers; use a list such as [{\"name\":\"n\",\"value\":\"v\"}]";
+    private static final String NOT_UTF_8 =
+            "is not UTF-8; convert the input, for example with iconv -f WINDOWS-1252 -t UTF-8, or use valueBase64 for binary data";
+    private static final String INVALID_HEADERS =
+            "has invalid headers; use a list such as [{\"name\":\"n\",\"value\":\"v\"}]";
 
-private final JsonParser in;
-private final String line;
+    private final JsonParser in;
+    private final String line;
 
-/** ISO 8859-1 if the line is not UTF-8. That preserves the binary data that kcat writes into strings. */
-private final Charset charset;
+    /** ISO 8859-1 if the line is not UTF-8. That preserves the binary data that kcat writes into strings. */
+    private final Charset charset;
 
-private JsonLine(JsonParser in, String line, Charset charset) { this.in = in; this.line = line; this.charset = charset; }
+    private JsonLine(JsonParser in, String line, Charset charset) {
+        this.in = in;
+        this.line = line;
+        this.charset = charset;
+    }
 
-/**
+    /**
      * Parses a record, whose topic is empty if the line names none. Returns empty for a blank line.
      *
      * @throws IllegalArgumentException with a message that continues "line N"
      */
     static Optional<ProducerRecord<byte[], byte[]>> parse(byte[] line) {
         String text = new String(line, StandardCharsets.UTF_8);
-boolean utf8 = text.indexOf('\uFFFD') < 0 || Arrays.equals(line, text.getBytes(StandardCharsets.UTF_8));
-Charset charset = utf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
-text = utf8 ? text.substring(text.startsWith("\uFEFF") ? 1 : 0) : new String(line, charset);
-try (JsonParser in = PARSERS.createParser(text)) {
-return in.nextToken() == null ? Optional.empty() : Optional.of(new JsonLine(in, text, charset).record());
-} catch (IOException e) {
-require(utf8, NOT_UTF_8);
-throw new IllegalArgumentException("is not valid JSON; write one complete object per line, as braid consume --json does", e);
+        boolean utf8 = text.indexOf('\uFFFD') < 0 || Arrays.equals(line, text.getBytes(StandardCharsets.UTF_8));
+        Charset charset = utf8 ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+        text = utf8 ? text.substring(text.startsWith("\uFEFF") ? 1 : 0) : new String(line, charset);
+        try (JsonParser in = PARSERS.createParser(text)) {
+            return in.nextToken() == null ? Optional.empty() : Optional.of(new JsonLine(in, text, charset).record());
+        } catch (IOException e) {
+            require(utf8, NOT_UTF_8);
+            throw new IllegalArgumentException(
+                    "is not valid JSON; write one complete object per line, as braid consume --json does", e);
         }
     }
 
@@ -83,8 +90,10 @@ throw new IllegalArgumentException("is not valid JSON; write one complete object
                     throw unknown(field, "topic, partition, timestamp, key, keyBase64, value, valueBase64 and headers");
             }
         }
-        require(charset.equals(StandardCharsets.UTF_8) || seen.contains("broker") || seen.contains("tstype"), NOT_UTF_8);
-require(in.nextToken() == null, "has more than one JSON value; write one object per line");
+        require(
+                charset.equals(StandardCharsets.UTF_8) || seen.contains("broker") || seen.contains("tstype"),
+                NOT_UTF_8);
+        require(in.nextToken() == null, "has more than one JSON value; write one object per line");
         require(seen.contains("value"), "has no value; add value or valueBase64, or \"value\":null for a tombstone");
         return new ProducerRecord<>(topic, partition, timestampMs, key, value, headers);
     }
@@ -95,48 +104,58 @@ require(in.nextToken() == null, "has more than one JSON value; write one object 
             return headers;
         }
         if (in.hasToken(JsonToken.START_OBJECT)) {
-while (in.nextToken() != JsonToken.END_OBJECT) { addPair(headers); }
-return headers;
-}
-require(in.hasToken(JsonToken.START_ARRAY), INVALID_HEADERS);
-while (in.nextToken() != JsonToken.END_ARRAY) {
-if (in.hasToken(JsonToken.VALUE_STRING)) { addPair(headers); } else { headers.add(header()); }
-}
-return headers;
-}
+            while (in.nextToken() != JsonToken.END_OBJECT) {
+                addPair(headers);
+            }
+            return headers;
+        }
+        require(in.hasToken(JsonToken.START_ARRAY), INVALID_HEADERS);
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+            if (in.hasToken(JsonToken.VALUE_STRING)) {
+                addPair(headers);
+            } else {
+                headers.add(header());
+            }
+        }
+        return headers;
+    }
 
-/** Reads a header name that is followed by its value, or by a list of values. */
-private void addPair(List<RecordHeader> headers) throws IOException {
-String name = new String(in.getText().getBytes(charset), StandardCharsets.UTF_8);
-require(in.nextToken() != JsonToken.END_ARRAY, INVALID_HEADERS);
-if (!in.hasToken(JsonToken.START_ARRAY)) {
-headers.add(new RecordHeader(name, bytes("value")));
-return;
-}
-while (in.nextToken() != JsonToken.END_ARRAY) { headers.add(new RecordHeader(name, bytes("value"))); }
-}
+    /** Reads a header name that is followed by its value, or by a list of values. */
+    private void addPair(List<RecordHeader> headers) throws IOException {
+        String name = new String(in.getText().getBytes(charset), StandardCharsets.UTF_8);
+        require(in.nextToken() != JsonToken.END_ARRAY, INVALID_HEADERS);
+        if (!in.hasToken(JsonToken.START_ARRAY)) {
+            headers.add(new RecordHeader(name, bytes("value")));
+            return;
+        }
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+            headers.add(new RecordHeader(name, bytes("value")));
+        }
+    }
 
-private RecordHeader header() throws IOException {
-require(in.hasToken(JsonToken.START_OBJECT), INVALID_HEADERS);
-String name = null;
-byte[] value = null;
-Set<String> seen = new HashSet<>();
-for (String field = nextField(seen); field != null; field = nextField(seen)) {
-switch (field) {
-case "name" -> name = text(field);
-case "value", "valueBase64" -> value = bytes(field);
-default -> throw unknown(field, "name, value and valueBase64 in a header");
-}
-}
-require(name != null, INVALID_HEADERS);
-return new RecordHeader(name, value);
-}
+    private RecordHeader header() throws IOException {
+        require(in.hasToken(JsonToken.START_OBJECT), INVALID_HEADERS);
+        String name = null;
+        byte[] value = null;
+        Set<String> seen = new HashSet<>();
+        for (String field = nextField(seen); field != null; field = nextField(seen)) {
+            switch (field) {
+                case "name" -> name = text(field);
+                case "value", "valueBase64" -> value = bytes(field);
+                default -> throw unknown(field, "name, value and valueBase64 in a header");
+            }
+        }
+        require(name != null, INVALID_HEADERS);
+        return new RecordHeader(name, value);
+    }
 
-/** Moves to the value of the next field and returns its name, or null at the end of the object. */
+    /** Moves to the value of the next field and returns its name, or null at the end of the object. */
     private String nextField(Set<String> seen) throws IOException {
         String field = in.nextFieldName();
         if (field != null) {
-            String plain = field.endsWith(BASE64) ? field.substring(0, field.length() - BASE64.length()) : KCAT_NAMES.getOrDefault(field, field);
+            String plain = field.endsWith(BASE64)
+                    ? field.substring(0, field.length() - BASE64.length())
+                    : KCAT_NAMES.getOrDefault(field, field);
             if (!seen.add(plain)) {
                 throw new IllegalArgumentException("has more than one " + plain + "; remove " + field);
             }
@@ -184,15 +203,17 @@ return new RecordHeader(name, value);
                     "has a " + field + " with an unpaired surrogate; use " + field + BASE64 + " for binary data");
         }
         return text.getBytes(charset);
-}
+    }
 
-/** Returns the content of a string, or any other JSON value exactly as it is written. */
-private String content() throws IOException {
-if (!in.currentToken().isStructStart()) { return in.getText(); }
-int start = (int) in.currentTokenLocation().getCharOffset();
-in.skipChildren();
-return line.substring(start, (int) in.currentLocation().getCharOffset());
-}
+    /** Returns the content of a string, or any other JSON value exactly as it is written. */
+    private String content() throws IOException {
+        if (!in.currentToken().isStructStart()) {
+            return in.getText();
+        }
+        int start = (int) in.currentTokenLocation().getCharOffset();
+        in.skipChildren();
+        return line.substring(start, (int) in.currentLocation().getCharOffset());
+    }
 
     private boolean isNull() {
         return in.hasToken(JsonToken.VALUE_NULL);

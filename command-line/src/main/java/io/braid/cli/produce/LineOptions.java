@@ -17,63 +17,96 @@ import picocli.CommandLine.Option;
 
 /** The options that turn lines into keys, values and headers; a picocli mixin. Confined to one thread. */
 final class LineOptions {
-@Option(names = {"-k", "--key"}, paramLabel = "TEXT", description = "The key of every record.")
-private Optional<String> key = Optional.empty();
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "TEXT",
+            description = "The key of every record.")
+    private Optional<String> key = Optional.empty();
 
-@Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "The separator between key and value in each line, such as ':'. Empty lines are then skipped. Default: lines have no key.")
-private String keySeparator = "";
+    @Option(
+            names = {"-K", "--key-separator"},
+            paramLabel = "TEXT",
+            description =
+                    "The separator between key and value in each line, such as ':'. Empty lines are then skipped. Default: lines have no key.")
+    private String keySeparator = "";
 
-@Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Add a header to every record. Repeatable.")
-private List<String> headers = new ArrayList<>();
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "Add a header to every record. Repeatable.")
+    private List<String> headers = new ArrayList<>();
 
-@Option(names = "--crlf", description = "Remove the carriage return at the end of each line, as in text from Windows.")
-private boolean crlf;
+    @Option(
+            names = "--crlf",
+            description = "Remove the carriage return at the end of each line, as in text from Windows.")
+    private boolean crlf;
 
-@Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
-private boolean raw;
+    @Option(names = "--raw", description = "Keep byte order marks and carriage returns; only split at newline bytes.")
+    private boolean raw;
 
-private boolean warned;
+    private boolean warned;
 
-LineReader reader(InputStream in, int maxLineBytes) throws IOException {
-return new LineReader(raw ? in : MarkedText.of(in, maxLineBytes), maxLineBytes);
-}
+    LineReader reader(InputStream in, int maxLineBytes) throws IOException {
+        return new LineReader(raw ? in : MarkedText.of(in, maxLineBytes), maxLineBytes);
+    }
 
-/** Applies the options to JSON input. */
-LineFormat json(LineFormat format) {
-if (raw || !keySeparator.isEmpty() || key.isPresent()) { throw CliException.usage("--from-json cannot be combined with --key-separator or --raw, or with --key"); }
-return withKeyAndHeaders(format);
-}
+    /** Applies the options to JSON input. */
+    LineFormat json(LineFormat format) {
+        if (raw || !keySeparator.isEmpty() || key.isPresent()) {
+            throw CliException.usage("--from-json cannot be combined with --key-separator or --raw, or with --key");
+        }
+        return withKeyAndHeaders(format);
+    }
 
-LineFormat plain(Console console, String topic, OptionalInt partition) {
-if (key.isPresent() && !keySeparator.isEmpty()) { throw CliException.usage("--key and --key-separator both set the key; pass only one"); }
-if (raw && crlf) { throw CliException.usage("--raw keeps carriage returns and --crlf removes them; pass only one"); }
-LineFormat format = LineFormat.plain(topic, partition, bytes(keySeparator));
-return withKeyAndHeaders(line -> {
-boolean carriageReturn = !raw && line.length > 0 && line[line.length - 1] == '\r';
-if (!keySeparator.isEmpty() && line.length == (carriageReturn ? 1 : 0)) { return Optional.empty(); }
-if (carriageReturn && !crlf && !warned) {
-warned = true;
-console.error("a line ends with a carriage return, which stays in its record; pass --crlf to remove it, or --raw for binary data");
-}
-return format.parse(carriageReturn && crlf ? Arrays.copyOf(line, line.length - 1) : line);
-});
-}
+    LineFormat plain(Console console, String topic, OptionalInt partition) {
+        if (key.isPresent() && !keySeparator.isEmpty()) {
+            throw CliException.usage("--key and --key-separator both set the key; pass only one");
+        }
+        if (raw && crlf) {
+            throw CliException.usage("--raw keeps carriage returns and --crlf removes them; pass only one");
+        }
+        LineFormat format = LineFormat.plain(topic, partition, bytes(keySeparator));
+        return withKeyAndHeaders(line -> {
+            boolean carriageReturn = !raw && line.length > 0 && line[line.length - 1] == '\r';
+            if (!keySeparator.isEmpty() && line.length == (carriageReturn ? 1 : 0)) {
+                return Optional.empty();
+            }
+            if (carriageReturn && !crlf && !warned) {
+                warned = true;
+                console.error(
+                        "a line ends with a carriage return, which stays in its record; pass --crlf to remove it, or --raw for binary data");
+            }
+            return format.parse(carriageReturn && crlf ? Arrays.copyOf(line, line.length - 1) : line);
+        });
+    }
 
-private LineFormat withKeyAndHeaders(LineFormat format) {
-if (key.isEmpty() && headers.isEmpty()) { return format; }
-Optional<byte[]> fixedKey = key.map(LineOptions::bytes);
-List<RecordHeader> added = headers.stream().map(LineOptions::header).toList();
-return line -> format.parse(line).map(record -> new ProducerRecord<>(record.topic(), record.partition(), record.timestampMs(), fixedKey.orElse(record.key()), record.value(), Stream.concat(record.headers().stream(), added.stream()).toList()));
-}
+    private LineFormat withKeyAndHeaders(LineFormat format) {
+        if (key.isEmpty() && headers.isEmpty()) {
+            return format;
+        }
+        Optional<byte[]> fixedKey = key.map(LineOptions::bytes);
+        List<RecordHeader> added = headers.stream().map(LineOptions::header).toList();
+        return line -> format.parse(line)
+                .map(record -> new ProducerRecord<>(
+                        record.topic(),
+                        record.partition(),
+                        record.timestampMs(),
+                        fixedKey.orElse(record.key()),
+                        record.value(),
+                        Stream.concat(record.headers().stream(), added.stream()).toList()));
+    }
 
-/** Also accepts rpk's {@code NAME:VALUE}, unless an equals sign makes it ambiguous. */
-private static RecordHeader header(String text) {
-String[] parts = text.split(text.contains("=") ? "=" : ":", 2);
-if (parts.length < 2 || parts[0].isEmpty() || parts[0].contains(":")) {
-throw CliException.usage("--header must be NAME=VALUE, not " + text + "; for a name with a colon, use --from-json");
-}
-return new RecordHeader(parts[0], bytes(parts[1]));
-}
+    /** Also accepts rpk's {@code NAME:VALUE}, unless an equals sign makes it ambiguous. */
+    private static RecordHeader header(String text) {
+        String[] parts = text.split(text.contains("=") ? "=" : ":", 2);
+        if (parts.length < 2 || parts[0].isEmpty() || parts[0].contains(":")) {
+            throw CliException.usage(
+                    "--header must be NAME=VALUE, not " + text + "; for a name with a colon, use --from-json");
+        }
+        return new RecordHeader(parts[0], bytes(parts[1]));
+    }
 
-private static byte[] bytes(String text) { return text.getBytes(StandardCharsets.UTF_8); }
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
 }

@@ -25,79 +25,96 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
  * move to other partitions. Confined to one thread; methods block.
  */
 final class NewTargets implements AutoCloseable {
-private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-private final Console console;
-private final ClientOptions options;
-private final UnaryOperator<String> sourceOf;
-private final ToIntFunction<String> autoCreate;
-private final Set<String> seen = new HashSet<>();
+    private final Console console;
+    private final ClientOptions options;
+    private final UnaryOperator<String> sourceOf;
+    private final ToIntFunction<String> autoCreate;
+    private final Set<String> seen = new HashSet<>();
 
-/** The partition counts of the new topics; 1 until a record needs more. */
-private final Map<String, Integer> created = new HashMap<>();
+    /** The partition counts of the new topics; 1 until a record needs more. */
+    private final Map<String, Integer> created = new HashMap<>();
 
-private PageClient pages; // opened on first use
-private Admin admin; // opened on first use
-private boolean warned;
+    private PageClient pages; // opened on first use
+    private Admin admin; // opened on first use
+    private boolean warned;
 
-/**
- * Prepares a load.
- *
- * @param sourceOf returns the name that a target topic has in the dump
- * @param autoCreate returns a topic's partition count, after the broker has created the topic if its settings allow that
- */
-NewTargets(Console console, ClientOptions options, UnaryOperator<String> sourceOf, ToIntFunction<String> autoCreate) {
-this.console = console; this.options = options; this.sourceOf = sourceOf; this.autoCreate = autoCreate;
-}
+    /**
+     * Prepares a load.
+     *
+     * @param sourceOf returns the name that a target topic has in the dump
+     * @param autoCreate returns a topic's partition count, after the broker has created the topic if its settings allow that
+     */
+    NewTargets(
+            Console console, ClientOptions options, UnaryOperator<String> sourceOf, ToIntFunction<String> autoCreate) {
+        this.console = console;
+        this.options = options;
+        this.sourceOf = sourceOf;
+        this.autoCreate = autoCreate;
+    }
 
-/** Returns a sender that passes the records of existing topics through a {@link PartitionCheck}. */
-RecordSender before(RecordSender sender) {
-RecordSender checked = new PartitionCheck(sender, autoCreate);
-return (record, callback) -> {
-record.partition().ifPresent(partition -> prepare(record.topic(), partition));
-RecordSender next = created.containsKey(record.topic()) ? sender : checked;
-next.send(record, callback);
-};
-}
+    /** Returns a sender that passes the records of existing topics through a {@link PartitionCheck}. */
+    RecordSender before(RecordSender sender) {
+        RecordSender checked = new PartitionCheck(sender, autoCreate);
+        return (record, callback) -> {
+            record.partition().ifPresent(partition -> prepare(record.topic(), partition));
+            RecordSender next = created.containsKey(record.topic()) ? sender : checked;
+            next.send(record, callback);
+        };
+    }
 
-private void prepare(String topic, int partition) {
-if (seen.add(topic) && count(topic).isEmpty()) {
-created.put(topic, 1);
-String source = sourceOf.apply(topic);
-grow(topic, source.equals(topic) ? 1 : count(source).orElse(1));
-}
-if (created.containsKey(topic) && grow(topic, Math.addExact(partition, 1)) && !warned) {
-warned = true;
-console.error("new topics such as " + topic + " get only the partitions up to the last one in the input; if the source has more, add them with braid topics alter");
-}
-}
+    private void prepare(String topic, int partition) {
+        if (seen.add(topic) && count(topic).isEmpty()) {
+            created.put(topic, 1);
+            String source = sourceOf.apply(topic);
+            grow(topic, source.equals(topic) ? 1 : count(source).orElse(1));
+        }
+        if (created.containsKey(topic) && grow(topic, Math.addExact(partition, 1)) && !warned) {
+            warned = true;
+            console.error(
+                    "new topics such as " + topic
+                            + " get only the partitions up to the last one in the input; if the source has more, add them with braid topics alter");
+        }
+    }
 
-private OptionalInt count(String topic) {
-pages = pages == null ? new PageClient(options, TIMEOUT) : pages;
-try {
-return pages.countPartitions(topic);
-} catch (TopicAuthorizationException | InvalidTopicException e) {
-return OptionalInt.empty(); // a load needs no access to the source, and the producer reports the target's errors
-}
-}
+    private OptionalInt count(String topic) {
+        pages = pages == null ? new PageClient(options, TIMEOUT) : pages;
+        try {
+            return pages.countPartitions(topic);
+        } catch (TopicAuthorizationException | InvalidTopicException e) {
+            return OptionalInt
+                    .empty(); // a load needs no access to the source, and the producer reports the target's errors
+        }
+    }
 
-/** Returns whether partitions were added. */
-private boolean grow(String topic, int count) {
-if (count <= created.get(topic)) { return false; }
-created.put(topic, count);
-if (count <= autoCreate.applyAsInt(topic)) { return false; }
-admin = admin == null ? Admin.create(options.connected(ClientOptions.SHORT_TIMEOUTS)) : admin;
-try {
-KafkaFutures.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count))).all());
-return true;
-} catch (KafkaException e) {
-throw CliException.failed("cannot give the new topic " + topic + " " + count + " partitions (" + Failure.oneLine(e) + "); add them with braid topics alter, or pass --repartition");
-}
-}
+    /** Returns whether partitions were added. */
+    private boolean grow(String topic, int count) {
+        if (count <= created.get(topic)) {
+            return false;
+        }
+        created.put(topic, count);
+        if (count <= autoCreate.applyAsInt(topic)) {
+            return false;
+        }
+        admin = admin == null ? Admin.create(options.connected(ClientOptions.SHORT_TIMEOUTS)) : admin;
+        try {
+            KafkaFutures.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count)))
+                    .all());
+            return true;
+        } catch (KafkaException e) {
+            throw CliException.failed("cannot give the new topic " + topic + " " + count + " partitions ("
+                    + Failure.oneLine(e) + "); add them with braid topics alter, or pass --repartition");
+        }
+    }
 
-@Override
-public void close() {
-if (pages != null) { pages.close(); }
-if (admin != null) { admin.close(); }
-}
+    @Override
+    public void close() {
+        if (pages != null) {
+            pages.close();
+        }
+        if (admin != null) {
+            admin.close();
+        }
+    }
 }

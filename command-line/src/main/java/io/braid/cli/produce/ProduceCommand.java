@@ -45,9 +45,9 @@ public final class ProduceCommand extends ClientCommand {
     private JsonInputOptions jsonInput = new JsonInputOptions();
 
     @Mixin
-private LineOptions lineInput = new LineOptions();
+    private LineOptions lineInput = new LineOptions();
 
-@Option(
+    @Option(
             names = {"-p", "--partition"},
             paramLabel = "N",
             description = "The partition to write to. Default: chosen by key, or spread across partitions for lines"
@@ -83,10 +83,11 @@ private LineOptions lineInput = new LineOptions();
     protected void run() throws IOException {
         LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
         LineReader lines = lineInput.reader(console.in(), MAX_LINE_BYTES);
-if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
+        if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
             throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
         }
-        try (Producer<byte[], byte[]> producer = producer(); NewTargets targets = new NewTargets(console, options, jsonInput::sourceOf, producer::partitionCount)) {
+        try (Producer<byte[], byte[]> producer = producer();
+                NewTargets targets = new NewTargets(console, options, jsonInput::sourceOf, producer::partitionCount)) {
             Optional<ConditionalAppendSender> together =
                     end.map(offset -> new ConditionalAppendSender(producer, offset, MAX_REQUEST_BYTES));
             RecordSender target = together.<RecordSender>map(all -> all).orElse(producer::send);

@@ -42,14 +42,20 @@ final class QueuesDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
         Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
-        if (!dryRun.isSet()) { confirmation.require(console, "deletes the queues of " + String.join(", ", groups) + topic.map(name -> " in " + name).orElse("") + ", so workers will replay or skip records according to share.auto.offset.reset"); }
-try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
+        if (!dryRun.isSet()) {
+            confirmation.require(
+                    console,
+                    "deletes the queues of " + String.join(", ", groups)
+                            + topic.map(name -> " in " + name).orElse("")
+                            + ", so workers will replay or skip records according to share.auto.offset.reset");
+        }
+        try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             for (String group : groups) {
                 try {
                     check(catalog, group);

@@ -31,8 +31,8 @@ final class QueuesRedriveCommand extends ReportCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
@@ -43,11 +43,12 @@ private Confirmation confirmation = new Confirmation();
             return;
         }
         if (confirmation.isNeeded()) {
-QueueReport report = report(client, group, topic, 1);
-Estimate estimate = Estimate.ofReset(report.totals().deadLetters(), 0);
-confirmation.requireIfDestructive(console, () -> report.incomplete().isEmpty() ? estimate : estimate.withCaveat(report.incomplete()));
-}
-printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
+            QueueReport report = report(client, group, topic, 1);
+            Estimate estimate = Estimate.ofReset(report.totals().deadLetters(), 0);
+            confirmation.requireIfDestructive(
+                    console, () -> report.incomplete().isEmpty() ? estimate : estimate.withCaveat(report.incomplete()));
+        }
+        printOutcome(client.send(new RedriveQueuesRequest(group, selection(topic)), RedriveQueuesResponse.class)
                 .records());
     }
 

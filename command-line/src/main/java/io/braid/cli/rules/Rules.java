@@ -51,9 +51,11 @@ final class Rules {
                 "prefix=" + prefix + " " + Fields.text(sorted));
     }
 
-    Estimate effect(String prefix, ConfigChanges changes) { return new TopicEffects(options).ofSettings(admin, resource(prefix), changes); }
+    Estimate effect(String prefix, ConfigChanges changes) {
+        return new TopicEffects(options).ofSettings(admin, resource(prefix), changes);
+    }
 
-void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
+    void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
         changes.apply(admin, resource(prefix), validateOnly);
     }
 

@@ -30,8 +30,8 @@ final class RulesDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() throws InterruptedException, ExecutionException {
@@ -46,8 +46,10 @@ private Confirmation confirmation = new Confirmation();
             }
         }
         ConfigChanges changes = new ConfigChanges(Map.of(), keys.isEmpty() ? set : keys);
-if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes)); }
-rules.alter(prefix, changes, dryRun.isSet());
+        if (!dryRun.isSet()) {
+            confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
+        }
+        rules.alter(prefix, changes, dryRun.isSet());
         printChange(
                 dryRun,
                 "delete",

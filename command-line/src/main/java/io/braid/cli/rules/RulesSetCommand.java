@@ -32,15 +32,15 @@ final class RulesSetCommand extends ClientCommand {
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Mixin
-private Confirmation confirmation = new Confirmation();
+    private Confirmation confirmation = new Confirmation();
 
-@Override
+    @Override
     protected void run() {
         settings = Units.plain(settings);
         Rules rules = new Rules(options, connect());
         ConfigChanges changes = new ConfigChanges(settings, List.of());
-confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
-rules.alter(prefix, changes, false);
+        confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
+        rules.alter(prefix, changes, false);
         rules.print(console, prefix, settings);
     }
 }

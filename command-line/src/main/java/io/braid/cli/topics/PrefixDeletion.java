@@ -106,6 +106,9 @@ final class PrefixDeletion {
         if (!Progress.isTerminal(INPUT)) {
             throw CliException.usage(found + ": pass --yes to delete them and all their records");
         }
-        return Confirmation.ask(console, found + ". Delete them and all their records? This " + new TopicEffects(options).ofPrefixDeletion(prefix).text() + ".");
-}
+        return Confirmation.ask(
+                console,
+                found + ". Delete them and all their records? This "
+                        + new TopicEffects(options).ofPrefixDeletion(prefix).text() + ".");
+    }
 }

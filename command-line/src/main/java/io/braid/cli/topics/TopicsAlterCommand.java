@@ -36,7 +36,10 @@ final class TopicsAlterCommand extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name = "";
 
-    @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "Increase the partition count to N.")
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "Increase the partition count to N.")
     private Optional<Integer> partitions = Optional.empty();
 
     @Option(
@@ -54,7 +57,10 @@ final class TopicsAlterCommand extends ClientCommand {
                     + " can lose acknowledged records. Applies to all topics in the topic's pool.")
     private Optional<Boolean> uncleanElection = Optional.empty();
 
-    @Option(names = {"-c", "--config"}, paramLabel = "KEY=VALUE", description = "Set a topic config, such as retention.ms=7d.")
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "Set a topic config, such as retention.ms=7d.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(names = "--delete-config", paramLabel = "KEY", description = "Reset a topic config to its default.")
@@ -63,8 +69,8 @@ final class TopicsAlterCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
@@ -81,8 +87,11 @@ private Confirmation confirmation = new Confirmation();
             ConfigChanges changes = new ConfigChanges(configs, deleted);
             if (!changes.isEmpty()) {
                 ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-if (!dryRun.isSet()) { confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofSettings(admin, topic, changes)); }
-changes.apply(admin, topic, dryRun.isSet());
+                if (!dryRun.isSet()) {
+                    confirmation.requireIfDestructive(
+                            console, () -> new TopicEffects(options).ofSettings(admin, topic, changes));
+                }
+                changes.apply(admin, topic, dryRun.isSet());
             }
             partitions.ifPresent(count -> addPartitions(admin, count));
         } catch (KafkaException e) {

@@ -38,8 +38,8 @@ final class TopicsDeleteCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     @Override
     protected void run() {
@@ -61,7 +61,7 @@ private Confirmation confirmation = new Confirmation();
             return;
         }
         confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofDeletion(topics));
-var deleted = connect(ClientOptions.SHORT_TIMEOUTS).deleteTopics(topics).topicNameValues();
+        var deleted = connect(ClientOptions.SHORT_TIMEOUTS).deleteTopics(topics).topicNameValues();
         for (String topic : topics) {
             try {
                 KafkaFutures.await(deleted.get(topic));

@@ -71,8 +71,8 @@ final class TopicsTrimCommand extends ClientCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-@Mixin
-private Confirmation confirmation = new Confirmation();
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     private final Map<String, Boolean> allowed = new HashMap<>();
     private long errors;
@@ -85,8 +85,10 @@ private Confirmation confirmation = new Confirmation();
         try (OffsetLookup logs = OffsetLookup.open(options, admin);
                 RecordDeletion deletion = new RecordDeletion(options, admin);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
-            if (!dryRun.isSet() && confirmation.isNeeded()) { confirm(logs, deletion, chunks); }
-for (List<TopicPartition> chunk : chunks) {
+            if (!dryRun.isSet() && confirmation.isNeeded()) {
+                confirm(logs, deletion, chunks);
+            }
+            for (List<TopicPartition> chunk : chunks) {
                 trim(logs, deletion, chunk);
                 progress.add(chunk.size());
             }
@@ -99,27 +101,33 @@ for (List<TopicPartition> chunk : chunks) {
     }
 
     /** The log start offsets of a chunk, and the new ones by partition number. */
-private record Plan(Map<TopicPartition, Long> starts, Map<Integer, Long> offsets) {}
+    private record Plan(Map<TopicPartition, Long> starts, Map<Integer, Long> offsets) {}
 
-/** Plans every chunk an extra time, so that memory use does not grow with the number of partitions. */
-private void confirm(OffsetLookup logs, RecordDeletion deletion, List<List<TopicPartition>> chunks) throws InterruptedException {
-long records = 0;
-for (List<TopicPartition> chunk : chunks) {
-Plan plan = plan(logs, deletion, chunk);
-for (Map.Entry<TopicPartition, Long> start : plan.starts.entrySet()) {
-records += plan.offsets.getOrDefault(start.getKey().partition(), start.getValue()) - start.getValue();
-}
-}
-if (records > 0) { confirmation.require(console, Estimate.ofDeletion(records).text()); }
-else if (hasFailed()) { throw CliException.failed("nothing was changed"); }
-errors = 0;
-}
+    /** Plans every chunk an extra time, so that memory use does not grow with the number of partitions. */
+    private void confirm(OffsetLookup logs, RecordDeletion deletion, List<List<TopicPartition>> chunks)
+            throws InterruptedException {
+        long records = 0;
+        for (List<TopicPartition> chunk : chunks) {
+            Plan plan = plan(logs, deletion, chunk);
+            for (Map.Entry<TopicPartition, Long> start : plan.starts.entrySet()) {
+                records += plan.offsets.getOrDefault(start.getKey().partition(), start.getValue()) - start.getValue();
+            }
+        }
+        if (records > 0) {
+            confirmation.require(console, Estimate.ofDeletion(records).text());
+        } else if (hasFailed()) {
+            throw CliException.failed("nothing was changed");
+        }
+        errors = 0;
+    }
 
-private Plan plan(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk) throws InterruptedException {
+    private Plan plan(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk)
+            throws InterruptedException {
         // The ends come first, so that records that arrive during the search by time are kept.
         Map<TopicPartition, Long> ends = logs.of(chunk, OffsetLookup.LATEST, this::onFailure);
         List<TopicPartition> existing = chunk.stream().filter(ends::containsKey).toList();
-        if (existing.isEmpty() || !isAllowed(deletion, existing.get(0))) { return new Plan(Map.of(), Map.of());
+        if (existing.isEmpty() || !isAllowed(deletion, existing.get(0))) {
+            return new Plan(Map.of(), Map.of());
         }
         List<TopicPartition> written =
                 existing.stream().filter(one -> ends.get(one) > 0).toList();
@@ -142,12 +150,14 @@ private Plan plan(OffsetLookup logs, RecordDeletion deletion, List<TopicPartitio
             }
         });
         return new Plan(starts, plan);
-}
+    }
 
-private void trim(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk) throws InterruptedException {
-Plan plan = plan(logs, deletion, chunk);
-String topic = chunk.get(0).topic();
-        Map<Integer, Errors> failed = dryRun.isSet() ? Map.of() : deletion.delete(topic, plan.offsets); plan.offsets.forEach((number, offset) -> {
+    private void trim(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk)
+            throws InterruptedException {
+        Plan plan = plan(logs, deletion, chunk);
+        String topic = chunk.get(0).topic();
+        Map<Integer, Errors> failed = dryRun.isSet() ? Map.of() : deletion.delete(topic, plan.offsets);
+        plan.offsets.forEach((number, offset) -> {
             TopicPartition partition = new TopicPartition(topic, number);
             if (failed.containsKey(number)) {
                 onFailure(partition, failed.get(number).exception());

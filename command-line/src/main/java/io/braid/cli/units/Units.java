@@ -51,7 +51,8 @@ public final class Units {
         Map<String, String> plain = new LinkedHashMap<>();
         configs.forEach((key, value) -> {
             try {
-                plain.put(key, Quantities.setting(key, value)); } catch (IllegalArgumentException e) {
+                plain.put(key, Quantities.setting(key, value));
+            } catch (IllegalArgumentException e) {
                 throw CliException.usage(key + "=" + value + ": " + e.getMessage());
             }
         });
@@ -62,7 +63,9 @@ public final class Units {
     public static final class Seconds implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
-            long seconds = text.matches("[-+]?\\d{1,18}") ? Long.parseLong(text) : Units.convert(text, duration -> Quantities.duration(duration, TimeUnit.SECONDS));
+            long seconds = text.matches("[-+]?\\d{1,18}")
+                    ? Long.parseLong(text)
+                    : Units.convert(text, duration -> Quantities.duration(duration, TimeUnit.SECONDS));
             if (seconds != (int) seconds) {
                 throw new TypeConversionException("must be smaller");
             }

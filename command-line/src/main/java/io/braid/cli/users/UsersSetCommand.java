@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         })
 final class UsersSetCommand extends ClientCommand {
     private static final int ITERATIONS = 4096;
-private static final int MAX_LINE_BYTES = 1 << 20;
+    private static final int MAX_LINE_BYTES = 1 << 20;
     private static final List<ScramMechanism> MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
@@ -93,16 +93,19 @@ private static final int MAX_LINE_BYTES = 1 << 20;
             return requireNonEmpty(typed == null ? "" : new String(typed));
         }
         // ISO 8859-1 preserves the bytes, so that only the first line must be valid UTF-8.
-InputStream in = MarkedText.of(console.in(), MAX_LINE_BYTES);
-String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1)).readLine();
-try {
-return requireNonEmpty(StandardCharsets.UTF_8.newDecoder().decode(StandardCharsets.ISO_8859_1.encode(line == null ? "" : line)).toString());
-} catch (CharacterCodingException e) {
-throw CliException.usage("the password is not valid UTF-8; convert the input to UTF-8");
-}
-}
+        InputStream in = MarkedText.of(console.in(), MAX_LINE_BYTES);
+        String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1)).readLine();
+        try {
+            return requireNonEmpty(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(StandardCharsets.ISO_8859_1.encode(line == null ? "" : line))
+                    .toString());
+        } catch (CharacterCodingException e) {
+            throw CliException.usage("the password is not valid UTF-8; convert the input to UTF-8");
+        }
+    }
 
-private static String requireNonEmpty(String password) {
+    private static String requireNonEmpty(String password) {
         if (password.isEmpty()) {
             throw CliException.usage("the password is empty");
         }

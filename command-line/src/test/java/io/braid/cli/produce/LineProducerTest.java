@@ -9,6 +9,7 @@ import io.braid.protocol.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -135,13 +136,13 @@ class LineProducerTest {
                 "{'value':'a'}{'value':'b'}           | has more than one JSON value",
                 "{'key':'k'}                          | has no value",
                 "{'vaule':'a'}                        | has the unknown field vaule",
-                "{'value':{'a':1}}                    | has a value that is not a string",
+                "{'valueBase64':{'a':1}}              | has a valueBase64 that is not a string",
                 "{'value':'a','valueBase64':'YQ=='}   | has more than one value",
                 "{'valueBase64':'*'}                  | has a valueBase64 that is not base64",
                 "{'value':'\\ud800'}                  | has a value with an unpaired surrogate",
                 "{'value':'a','partition':4294967296} | has an invalid partition",
                 "{'value':'a','timestamp':1.5}        | has an invalid timestamp",
-                "{'value':'a','headers':{'n':'v'}}    | has invalid headers",
+                "{'value':'a','headers':['n']}        | has invalid headers",
                 "{'value':'a','headers':[{}]}         | has invalid headers",
             })
     void invalidJsonLineIsExplained(String line, String message) {
@@ -157,5 +158,39 @@ class LineProducerTest {
 
             assertThat(producer.history()).isEqualTo(List.of());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "100000"})
+    void jsonValueIsStoredAsWritten(int length) {
+        String value = "{\"\u00e4\": [1.10, \"" + "}".repeat(length) + "\"]}";
+        var record = JsonLine.parse(("{\"value\": " + value + " ,\"key\":7}").getBytes(StandardCharsets.UTF_8))
+                .orElseThrow();
+
+        assertThat(record.value()).asString(StandardCharsets.UTF_8).isEqualTo(value);
+        assertThat(record.key()).containsExactly('7');
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"['n','a','n',null]", "{'n':['a',null]}", "{'n':'a','n':null}"})
+    void kcatDumpKeepsBinaryData(String headers) {
+        String line = "{'topic':'t','partition':1,'offset':2,'tstype':'create','ts':5,'broker':1,'headers':" + headers
+                + ",'key':null,'payload':'\\u0000\u00ff'}";
+        var record = JsonLine.parse(line.replace('\'', '"').getBytes(StandardCharsets.ISO_8859_1))
+                .orElseThrow();
+
+        assertThat(record.value()).containsExactly(0, 0xff);
+        assertThat(record.timestampMs()).hasValue(5);
+        assertThat(record.headers())
+                .map(header -> header.key() + Arrays.toString(header.value()))
+                .containsExactly("n[97]", "nnull");
+    }
+
+    @Test
+    void windows1252IsReportedAsAnEncodingProblem() {
+        assertThatThrownBy(() -> JsonLine.parse("{\"value\":\"caf\u00e9\"}".getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessageStartingWith("is not UTF-8; convert");
     }
 }

@@ -17,6 +17,9 @@ class UnitsTest {
         "retention.ms, 1h30m, 5400000",
         "retention.ms, 1.5 s, 1500",
         "retention.ms, -1, -1",
+        "retention.ms, 6 months, 15552000000",
+        "retention.ms, 1 Year, 31536000000",
+        "retention.ms, P7D, 604800000",
         "retention.bytes, 5MB, 5000000",
         "retention.bytes, 1.5gib, 1610612736",
         "replica.catch.up.bytes.per.second, 50MB/s, 50000000",
@@ -30,6 +33,7 @@ class UnitsTest {
     @ParameterizedTest
     @CsvSource({
         "retention.ms, 1M, must be a duration",
+        "retention.ms, 1h30M, must be a duration with an unambiguous unit",
         "retention.ms, 7dd, must be a duration",
         "retention.ms, 99999999999999w, must be smaller",
         "retention.bytes, 5M, must be a size",

@@ -126,4 +126,14 @@ class UsersCommandTest {
                         ssl.truststore.location=/authority.pem
                         """);
     }
+
+    @Test
+    void byteOrderMarkIsNotPartOfThePassword() throws Exception {
+        as(administrator, "\uFEFFsecret\r\n", "users", "set", "carol");
+        Path file = Files.writeString(
+                directory.resolve("carol"),
+                ClientFile.forUser("carol", "secret", Map.of("security.protocol", "SASL_PLAINTEXT")));
+
+        assertThat(as(file, "", "topics", "list").err()).isEmpty();
+    }
 }

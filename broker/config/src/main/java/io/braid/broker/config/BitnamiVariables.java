@@ -192,10 +192,10 @@ final class BitnamiVariables {
 
     private static String scramUsers(Map<String, String> users) {
         StringBuilder lines = new StringBuilder();
-        users.forEach(
-                (user, password) -> lines.append("%1$s=SCRAM-SHA-256=[password=\"%2$s\"],SCRAM-SHA-512=[password=\"%2$s\"]"
+        users.forEach((user, password) -> lines.append(
+                        "%1$s=SCRAM-SHA-256=[password=\"%2$s\"],SCRAM-SHA-512=[password=\"%2$s\"]"
                                 .formatted(user.replaceAll("[\\\\:=#!]", "\\\\$0"), password.replace("\\", "\\\\")))
-                        .append('\n'));
+                .append('\n'));
         return lines.toString();
     }
 

@@ -27,9 +27,14 @@ public final class Quantities {
             "d day days",
             86_400_000L,
             "w week weeks",
-            604_800_000L, "mo month months", 30 * 86_400_000L, "y year years", 365 * 86_400_000L));
+            604_800_000L,
+            "mo month months",
+            30 * 86_400_000L,
+            "y year years",
+            365 * 86_400_000L));
 
-    private static final Map<String, Long> BYTES = byName(Map.of("b byte bytes",
+    private static final Map<String, Long> BYTES = byName(Map.of(
+            "b byte bytes",
             1L,
             "kb",
             1000L,
@@ -56,45 +61,58 @@ public final class Quantities {
     private static final String TOO_LARGE = "must be smaller";
 
     private static final Pattern MINUTES_OR_MONTHS = Pattern.compile("\\d ?M(?![A-Za-z])");
-private static final Pattern SIZE_KEY = Pattern.compile("(^|[._])bytes(\\.|$)|(byte_rate|throttled\\.rate|(buffer|receive)\\.size)$");
+    private static final Pattern SIZE_KEY =
+            Pattern.compile("(^|[._])bytes(\\.|$)|(byte_rate|throttled\\.rate|(buffer|receive)\\.size)$");
 
-/** Bounds the time for parsing a client's input. */
-static final int MAX_CHARS = 100;
+    /** Bounds the time for parsing a client's input. */
+    static final int MAX_CHARS = 100;
 
-private Quantities() {}
+    private Quantities() {}
 
-/** Converts a value with a unit to the plain number that a configuration or quota key requires. Returns other values unchanged. */
-public static String setting(String key, String value) {
-String text = value.strip();
-if (!text.matches("(\\d|PT?\\d).*[A-Za-z]|\\d+:\\d\\d:\\d\\d")) { return value; }
-if (SIZE_KEY.matcher(key).find()) { return Long.toString(bytes(text)); }
-List<String> words = List.of(key.split("\\.", -1));
-if (words.contains("ms") || key.endsWith(".time.before.relogin")) { return Long.toString(milliseconds(text)); }
-for (TimeUnit unit : List.of(TimeUnit.SECONDS, TimeUnit.MINUTES, TimeUnit.HOURS)) {
-if (words.contains(unit.name().toLowerCase(Locale.ROOT))) { return Long.toString(duration(text, unit)); }
-}
-return value;
-}
+    /** Converts a value with a unit to the plain number that a configuration or quota key requires. Returns other values unchanged. */
+    public static String setting(String key, String value) {
+        String text = value.strip();
+        if (!text.matches("(\\d|PT?\\d).*[A-Za-z]|\\d+:\\d\\d:\\d\\d")) {
+            return value;
+        }
+        if (SIZE_KEY.matcher(key).find()) {
+            return Long.toString(bytes(text));
+        }
+        List<String> words = List.of(key.split("\\.", -1));
+        if (words.contains("ms") || key.endsWith(".time.before.relogin")) {
+            return Long.toString(milliseconds(text));
+        }
+        for (TimeUnit unit : List.of(TimeUnit.SECONDS, TimeUnit.MINUTES, TimeUnit.HOURS)) {
+            if (words.contains(unit.name().toLowerCase(Locale.ROOT))) {
+                return Long.toString(duration(text, unit));
+            }
+        }
+        return value;
+    }
 
-/** Parses a duration that must be a multiple of a unit, and returns it in that unit. */
-public static long duration(String text, TimeUnit unit) {
-long ms = milliseconds(text);
-if (ms % unit.toMillis(1) != 0) {
-throw new IllegalArgumentException("must be a whole number of " + unit.name().toLowerCase(Locale.ROOT));
-}
-return ms / unit.toMillis(1);
-}
+    /** Parses a duration that must be a multiple of a unit, and returns it in that unit. */
+    public static long duration(String text, TimeUnit unit) {
+        long ms = milliseconds(text);
+        if (ms % unit.toMillis(1) != 0) {
+            throw new IllegalArgumentException(
+                    "must be a whole number of " + unit.name().toLowerCase(Locale.ROOT));
+        }
+        return ms / unit.toMillis(1);
+    }
 
     /** Parses a duration such as {@code 1.5h}, {@code 1h30m}, {@code 90 minutes}, {@code 1:30:00} or {@code PT90M}, and rounds it up. A number needs a unit. */
     public static long milliseconds(String text) {
-        if (text.regionMatches(true, 0, "P", 0, 1)) { return iso8601(text); }
-if (MINUTES_OR_MONTHS.matcher(text).find()) {
-throw new IllegalArgumentException("must be a duration with an unambiguous unit: instead of M, write minutes or months");
-}
-return sum(CLOCK.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("$1h$2m$3s"), MILLISECONDS, DURATION);
-}
+        if (text.regionMatches(true, 0, "P", 0, 1)) {
+            return iso8601(text);
+        }
+        if (MINUTES_OR_MONTHS.matcher(text).find()) {
+            throw new IllegalArgumentException(
+                    "must be a duration with an unambiguous unit: instead of M, write minutes or months");
+        }
+        return sum(CLOCK.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("$1h$2m$3s"), MILLISECONDS, DURATION);
+    }
 
-/**
+    /**
      * Parses a size such as {@code 5MB} (powers of 1,000) or {@code 1GiB} (powers of 1,024), or a rate such as
      * {@code 5MB/s}. Rejects {@code 5M}, because other tools disagree on its meaning.
      */
@@ -124,7 +142,9 @@ return sum(CLOCK.matcher(text.toLowerCase(Locale.ROOT)).replaceFirst("$1h$2m$3s"
         BigDecimal sum = BigDecimal.ZERO;
         int at = 0;
         do {
-            if (text.length() > MAX_CHARS || !amount.region(at, text.length()).lookingAt() || !units.containsKey(amount.group(2))) {
+            if (text.length() > MAX_CHARS
+                    || !amount.region(at, text.length()).lookingAt()
+                    || !units.containsKey(amount.group(2))) {
                 throw new IllegalArgumentException(expected);
             }
             sum = sum.add(new BigDecimal(amount.group(1)).multiply(BigDecimal.valueOf(units.get(amount.group(2)))));

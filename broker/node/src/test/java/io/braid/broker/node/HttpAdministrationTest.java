@@ -201,6 +201,30 @@ class HttpAdministrationTest {
     }
 
     @Test
+    void settingsQuotasAndTimesAcceptUnits() throws Exception {
+        String topic = "/v1/topics/units";
+        change("POST", "/v1/topics", "{'name': 'units', 'settings': {'retention.ms': '6 months'}}");
+        assertThat(as("admin", "PATCH", topic, "{'settings': {'retention.ms': '6M'}}")
+                        .text())
+                .contains("retention.ms=6M", "minutes or months");
+        assertThat(get("admin", topic).findValuesAsText("value")).contains("15552000000");
+
+        String quota = "{'entity': {'user': 'units'}, 'limits': {'producer_byte_rate': %s}}";
+        change("PATCH", "/v1/quotas", quota.formatted("'5 MiB/s'"));
+        assertThat(as("admin", "GET", "/v1/quotas", "").text()).contains("5242880");
+        change("PATCH", "/v1/quotas", quota.formatted("null"));
+
+        long seconds = System.currentTimeMillis() / 1000;
+        change("POST", topic + "/records", "{'value': 1, 'timestamp': " + (seconds - 3600) + "}");
+        assertThat(as("admin", "DELETE", topic + "/records?before=time:20270131100000", "")
+                        .status())
+                .isEqualTo(400);
+        assertThat(get("admin", topic + "/records?from=time:2h").get("records")).hasSize(1);
+        assertThat(get("admin", topic + "/records?from=time:" + seconds).get("records"))
+                .isEmpty();
+    }
+
+    @Test
     void quotasAreListedWithTheirUsageAndEnforced() throws Exception {
         String client = "{'entity': {'user': 'limited', 'client-id': null}, 'limits': {'producer_byte_rate': %s}}";
         change("PATCH", "/v1/quotas", client.formatted("50000000000"));

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class InitialUsers {
     private static final Logger log = LoggerFactory.getLogger(InitialUsers.class);
-private static final Pattern LOST_BACKSLASH = Pattern.compile("password=[^]\\n\\\\]*+\\\\[^u\\r\\n]");
+    private static final Pattern LOST_BACKSLASH = Pattern.compile("password=[^]\\n\\\\]*+\\\\[^u\\r\\n]");
 
-private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
+    private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
 
     private InitialUsers(Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users) {
         this.users = users;
@@ -66,19 +66,23 @@ private final Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users;
     private static Map<String, Map<ScramMechanism, Optional<ScramCredential>>> parse(String text) throws IOException {
         Map<String, Map<ScramMechanism, Optional<ScramCredential>>> users = new TreeMap<>();
         if (LOST_BACKSLASH.matcher(text.replace("\\\\", "")).find()) {
-log.warn("event=initial_user_ambiguous a backslash in a password starts an escape sequence; write two for a literal backslash");
-}
-for (Map.Entry<String, String> line : lines(text)) {
-for (InitialCredential one : InitialCredential.parse(line.getKey(), line.getValue())) {
-var credentials = users.computeIfAbsent(one.user(), user -> new EnumMap<>(ScramMechanism.class));
-// Not an error: nodes read the file at every start, long after the users were created.
-if (credentials.containsKey(one.mechanism())) {
-log.warn("event=initial_user_ambiguous user={} mechanism={} only the last password applies; remove the others", one.user(), one.mechanism().mechanismName());
-}
-credentials.put(one.mechanism(), Optional.of(one.credential()));
-}
-}
-if (users.isEmpty()) {
+            log.warn(
+                    "event=initial_user_ambiguous a backslash in a password starts an escape sequence; write two for a literal backslash");
+        }
+        for (Map.Entry<String, String> line : lines(text)) {
+            for (InitialCredential one : InitialCredential.parse(line.getKey(), line.getValue())) {
+                var credentials = users.computeIfAbsent(one.user(), user -> new EnumMap<>(ScramMechanism.class));
+                // Not an error: nodes read the file at every start, long after the users were created.
+                if (credentials.containsKey(one.mechanism())) {
+                    log.warn(
+                            "event=initial_user_ambiguous user={} mechanism={} only the last password applies; remove the others",
+                            one.user(),
+                            one.mechanism().mechanismName());
+                }
+                credentials.put(one.mechanism(), Optional.of(one.credential()));
+            }
+        }
+        if (users.isEmpty()) {
             throw new IOException("the file defines no users");
         }
         return users;
@@ -92,22 +96,22 @@ if (users.isEmpty()) {
     }
 
     /** Parses properties, and keeps repeated keys. Concatenated files can have a byte order mark on any line. */
-private static List<Map.Entry<String, String>> lines(String text) throws IOException {
-List<Map.Entry<String, String>> lines = new ArrayList<>();
-Properties collector = new Properties() {
-private static final long serialVersionUID = 1L;
+    private static List<Map.Entry<String, String>> lines(String text) throws IOException {
+        List<Map.Entry<String, String>> lines = new ArrayList<>();
+        Properties collector = new Properties() {
+            private static final long serialVersionUID = 1L;
 
-@Override
-public synchronized Object put(Object key, Object value) {
-lines.add(Map.entry(key.toString(), value.toString().strip()));
-return null;
-}
-};
-collector.load(new StringReader(text.replaceAll("(?m)^\uFEFF", "")));
-return lines;
-}
+            @Override
+            public synchronized Object put(Object key, Object value) {
+                lines.add(Map.entry(key.toString(), value.toString().strip()));
+                return null;
+            }
+        };
+        collector.load(new StringReader(text.replaceAll("(?m)^\uFEFF", "")));
+        return lines;
+    }
 
-private static IOException problem(ConfigKey<?> key, String value, Exception cause) {
+    private static IOException problem(ConfigKey<?> key, String value, Exception cause) {
         return new IOException(new ConfigProblem(key.name(), value, String.valueOf(cause.getMessage())).message());
     }
 }

@@ -9,6 +9,7 @@ import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import org.apache.kafka.common.security.scram.internals.ScramCredentialUtils;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -78,5 +79,49 @@ class InitialUsersTest {
     void missingFileIsReported() {
         assertThatThrownBy(() -> InitialUsers.read("/no/such/file", ""))
                 .hasMessage("sasl.initial.users.file=/no/such/file: cannot read /no/such/file: no such file");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "alice=SCRAM-SHA-256=[password=\"secret\"] | secret | 4096",
+                "alice=SCRAM-SHA-256=[password=secret,iterations=8192] | secret | 8192",
+                "alice=SCRAM-SHA-256=[password=a=b,c] | a=b,c | 4096",
+                "alice=SCRAM-SHA-256=[password=\"\"a\"]b,salt=c\"],SCRAM-SHA-512=[password=\"x\"] | \"a\"]b,salt=c | 4096",
+                "SCRAM-SHA-256=[name=\"alice\", iterations=5000, password=secret]~SCRAM-SHA-256=[name=bob,password=x] | secret | 5000",
+                "alice=SCRAM-SHA-256=[password=secret]~alice=SCRAM-SHA-512=[password=other] | secret | 4096",
+                "alice=SCRAM-SHA-256=[password=old]~alice=SCRAM-SHA-256=[password=new] | new | 4096",
+                "bob=SCRAM-SHA-256=[password=x]~\uFEFFalice=SCRAM-SHA-256=[password=secret] | secret | 4096"
+            })
+    void passwordIsReadAsMeant(String lines, String password, int iterations) throws Exception {
+        assertPasswordOfAlice(lines.replace('~', '\n'), password, iterations);
+    }
+
+    @Test
+    void acceptsASaltedPassword() throws Exception {
+        String salted = Base64.getEncoder()
+                .encodeToString(
+                        new ScramFormatter(ScramMechanism.SCRAM_SHA_256).saltedPassword("secret", new byte[3], 4096));
+
+        assertPasswordOfAlice(
+                "SCRAM-SHA-256=[name=alice,salt=\"AAAA\",saltedpassword=\"" + salted + "\"]", "secret", 4096);
+    }
+
+    private void assertPasswordOfAlice(String text, String password, int iterations) throws Exception {
+        var created = (Command.AlterConfigs)
+                read(text).missing(NodeRuntime.SYSTEM, ClusterImage.EMPTY).orElseThrow();
+        var stored = created.changes().stream()
+                .filter(change -> change.resourceType() == ScramUsers.RESOURCE
+                        && change.resourceName().equals("alice"))
+                .flatMap(change -> change.operations().stream())
+                .filter(operation -> operation.key().equals("SCRAM-SHA-256"))
+                .map(operation -> ScramCredentialUtils.credentialFromString(operation.value()))
+                .findFirst()
+                .orElseThrow();
+        ScramFormatter formatter = new ScramFormatter(ScramMechanism.SCRAM_SHA_256);
+
+        assertThat(stored.serverKey())
+                .isEqualTo(formatter.serverKey(formatter.saltedPassword(password, stored.salt(), iterations)));
     }
 }

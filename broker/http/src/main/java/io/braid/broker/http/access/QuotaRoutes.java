@@ -1,7 +1,7 @@
 package io.braid.broker.http.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -156,8 +156,10 @@ public final class QuotaRoutes {
                         .setEntityName(Call.string(entity, type).orElse(null))));
         for (Map.Entry<String, JsonNode> limit : limits.properties()) {
             JsonNode value = limit.getValue();
-String plain = value.isTextual() ? Call.withoutUnit(limit.getKey(), value.textValue().strip()) : "";
-if (plain.matches("\\d+(\\.\\d+)?([eE]\\+?\\d+)?")) { value = DoubleNode.valueOf(Double.parseDouble(plain)); }
+            if (value.isTextual()) {
+                String plain = Call.withoutUnit(limit.getKey(), value.textValue());
+                value = plain.equals(value.textValue()) ? value : LongNode.valueOf(Long.parseLong(plain));
+            }
             if (!value.isNull() && !(value.isNumber() && Double.isFinite(value.doubleValue()))) {
                 throw HttpError.invalid("limits." + limit.getKey() + " must be a number, or null to delete the quota");
             }

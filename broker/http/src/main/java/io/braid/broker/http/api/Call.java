@@ -96,15 +96,15 @@ public record Call(
     }
 
     /** Converts a string with a unit, such as 7d, to the plain number that a configuration or quota key requires. */
-public static String withoutUnit(String key, String value) {
-try {
-return Quantities.setting(key, value);
-} catch (IllegalArgumentException e) {
-throw HttpError.of(Errors.INVALID_CONFIG, key + "=" + value + ": " + e.getMessage());
-}
-}
+    public static String withoutUnit(String key, String value) {
+        try {
+            return Quantities.setting(key, value);
+        } catch (IllegalArgumentException e) {
+            throw HttpError.of(Errors.INVALID_CONFIG, key + "=" + value + ": " + e.getMessage());
+        }
+    }
 
-/** Rejects an object with unknown fields, which would otherwise be ignored silently. */
+    /** Rejects an object with unknown fields, which would otherwise be ignored silently. */
     public static void expect(JsonNode object, String... known) {
         Set<String> names = new TreeSet<>(Set.of(known));
         for (Iterator<String> given = object.fieldNames(); given.hasNext(); ) {

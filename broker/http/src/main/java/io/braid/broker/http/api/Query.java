@@ -86,24 +86,26 @@ public final class Query {
     }
 
     /** Parses the time at which a read starts. */
-public static long readTime(String text, long nowMs) {
-return parseTime(text, time -> Times.readPosition(time, nowMs, Optional.empty()));
-}
+    public static long readTime(String text, long nowMs) {
+        return parseTime(text, time -> Times.readPosition(time, nowMs, Optional.empty()));
+    }
 
-/** Parses the time of an offset reset or a deletion. */
-public static long searchTime(String text, long nowMs) {
-return parseTime(text, time -> Times.position(time, nowMs, Optional.empty()));
-}
+    /** Parses the time of an offset reset or a deletion. */
+    public static long searchTime(String text, long nowMs) {
+        return parseTime(text, time -> Times.position(time, nowMs, Optional.empty()));
+    }
 
-/** Parses the timestamp of a new record. */
-public static long time(String text) { return parseTime(text, Times::timestamp); }
+    /** Parses the timestamp of a new record. */
+    public static long time(String text) {
+        return parseTime(text, Times::timestamp);
+    }
 
-private static long parseTime(String text, ToLongFunction<String> parser) {
-try {
-// An unescaped + before the zone offset was decoded as a space.
-return parser.applyAsLong(text.replaceFirst("(:[\\d.]{2,12}) (?=\\d)", "$1+"));
-} catch (IllegalArgumentException e) {
-throw HttpError.invalid("\"" + text + "\" " + e.getMessage());
-}
-}
+    private static long parseTime(String text, ToLongFunction<String> parser) {
+        try {
+            // An unescaped + before the zone offset was decoded as a space.
+            return parser.applyAsLong(text.replaceFirst("(:[\\d.]{2,12}) (?=\\d)", "$1+"));
+        } catch (IllegalArgumentException e) {
+            throw HttpError.invalid("\"" + text + "\" " + e.getMessage());
+        }
+    }
 }

@@ -70,7 +70,12 @@ public final class RecordRoutes {
             if (tag.isStale(call.query().text("from", ""))) {
                 throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
             }
-            RecordQuery query = RecordQuery.of(call.query(), topic, tag, Optional.empty(), call.client().runtime().wallMs());
+            RecordQuery query = RecordQuery.of(
+                    call.query(),
+                    topic,
+                    tag,
+                    Optional.empty(),
+                    call.client().runtime().wallMs());
             return readings.submit(
                     call.caller().principal(),
                     () -> query.scans()
@@ -84,7 +89,8 @@ public final class RecordRoutes {
         if (!cluster.authorizer().allowsRead(caller, topic)) {
             throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
         }
-        RecordQuery query = RecordQuery.of(call.query(), topic, tag, last, call.client().runtime().wallMs());
+        RecordQuery query = RecordQuery.of(
+                call.query(), topic, tag, last, call.client().runtime().wallMs());
         CompletableFuture<EventFeed> opened = query.scans()
                 ? readings.submit(
                         caller.principal(), () -> ScanFeed.open(scanSource(call, topic, query), query, decoder))

@@ -52,9 +52,11 @@ public final class RecordSource {
         return client.takeThrottleMs();
     }
 
-    long nowMs() { return client.runtime().wallMs(); }
+    long nowMs() {
+        return client.runtime().wallMs();
+    }
 
-TopicImage topic() {
+    TopicImage topic() {
         return topic;
     }
 

@@ -72,9 +72,10 @@ public final class Settings {
             if (setting.getValue().isContainerNode()) {
                 throw HttpError.invalid("settings." + setting.getKey() + " must be a string or a number");
             }
-if (setting.getValue().isTextual()) {
-setting.setValue(TextNode.valueOf(Call.withoutUnit(setting.getKey(), setting.getValue().textValue())));
-}
+            if (setting.getValue().isTextual()) {
+                setting.setValue(TextNode.valueOf(
+                        Call.withoutUnit(setting.getKey(), setting.getValue().textValue())));
+            }
         }
         return settings.properties();
     }
