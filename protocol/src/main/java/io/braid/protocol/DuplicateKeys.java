@@ -47,6 +47,7 @@ public final class DuplicateKeys {
                     ApiKeys.ADD_PARTITIONS_TO_TXN,
                     Map.of("transactions", 1, "topics", 1, "v3_and_below_topics", 1, "partitions", 1)),
             Map.entry(ApiKeys.ALTER_CONFIGS, Map.of("resources", 2, "configs", 1)),
+            Map.entry(ApiKeys.ALTER_REPLICA_LOG_DIRS, Map.of("dirs", 1, "topics", 1)),
             Map.entry(ApiKeys.DESCRIBE_LOG_DIRS, Map.of("topics", 1)),
             Map.entry(ApiKeys.CREATE_PARTITIONS, Map.of("topics", 1)),
             Map.entry(ApiKeys.DELETE_GROUPS, Map.of("groups_names", 1)),

@@ -34,7 +34,10 @@ final class ApiUses {
 
     /** By reason: the mutating APIs that no feature sends. */
     static final Map<String, String> OMITTED = Map.of(
-            "a simulated cluster has fixed members", "AddRaftVoter RemoveRaftVoter UnregisterBroker",
+            "a simulated cluster has fixed members",
+                    "AddRaftVoter RemoveRaftVoter UnregisterBroker UnregisterController",
+            "brokers reject every change that they request",
+                    "AlterReplicaLogDirs StreamsGroupTopologyDescriptionUpdate",
             "other requests submit the same controller commands",
                     "AlterConfigs AlterPartitionReassignments DeleteTopicsByPrefix",
             "a forced abort breaks the atomicity that the oracles check", "WriteTxnMarkers",

@@ -105,6 +105,9 @@ public record AdminHandlers(
                                 views, authorizer, node.requests().maxDescribedPartitions(), background))
                 .kafka(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(views, authorizer))
                 .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum, metadata.runtime()::wallMs))
+                .kafka(
+                        ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                        new AlterReplicaLogDirsHandler(nodeId, metadata, logDirs, background))
                 .kafka(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsHandler(nodeId, metadata, logDirs, background))
                 .vendor(
                         PageApis.api(PageApis.TOPIC_SUMS),

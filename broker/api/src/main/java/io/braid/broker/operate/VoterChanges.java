@@ -17,6 +17,8 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData.Listener;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -36,7 +38,9 @@ public record VoterChanges(
     private static final int MAX_HOST_LENGTH = 255;
 
     public void addTo(HandlerTable.Builder table) {
-        table.kafka(ApiKeys.ADD_RAFT_VOTER, new Add(this)).kafka(ApiKeys.REMOVE_RAFT_VOTER, new Remove(this));
+        table.kafka(ApiKeys.ADD_RAFT_VOTER, new Add(this))
+                .kafka(ApiKeys.REMOVE_RAFT_VOTER, new Remove(this))
+                .kafka(ApiKeys.UNREGISTER_CONTROLLER, new Unregister(metadata));
     }
 
     /** @param clusterId the cluster that the client expects, or null */
@@ -97,6 +101,42 @@ public record VoterChanges(
             return known ? Errors.DUPLICATE_VOTER : error;
         }
         return known ? error : Errors.VOTER_NOT_FOUND;
+    }
+
+    /**
+     * Handles UnregisterController (KIP-1312). Removing a controller from the quorum also unregisters it, so the request
+     * succeeds for every node that is not a member.
+     */
+    private record Unregister(MetadataSource metadata)
+            implements RespondingHandler<UnregisterControllerRequestData, UnregisterControllerResponseData> {
+        /** The time for this broker to receive a removal that the client has just requested elsewhere. */
+        private static final long REMOVAL_WAIT_MS = 1000;
+
+        @Override
+        public CompletableFuture<UnregisterControllerResponseData> respond(
+                Caller caller, short version, UnregisterControllerRequestData request) {
+            int id = request.controllerId();
+            if (metadata.image().controllers().isEmpty()) {
+                return CompletableFuture.completedFuture(failure(version, request, Errors.UNSUPPORTED_VERSION)
+                        .setErrorMessage("the metadata does not list the controllers yet; raise metadata.version"));
+            }
+            return metadata.awaitImage(image -> image.controller(id).isEmpty(), REMOVAL_WAIT_MS)
+                    .thenApply(
+                            removed -> removed
+                                    ? new UnregisterControllerResponseData().setErrorMessage(null)
+                                    : failure(version, request, Errors.INVALID_REQUEST)
+                                            .setErrorMessage(
+                                                    "controller " + id
+                                                            + " is a member of the quorum; run braid quorum remove, which also unregisters it"));
+        }
+
+        @Override
+        public UnregisterControllerResponseData failure(
+                short version, UnregisterControllerRequestData request, Errors error) {
+            return new UnregisterControllerResponseData()
+                    .setErrorCode(error.code())
+                    .setErrorMessage(error.message());
+        }
     }
 
     private record Add(VoterChanges changes)

@@ -21,6 +21,10 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -456,6 +460,28 @@ class ClusterHandlersTest {
                 assertThat(response.results().get(1).errorCode()).isEqualTo(Errors.KAFKA_STORAGE_ERROR.code());
                 assertThat(sizes(response)).isEqualTo(Map.of(0, 0L, 1, 50_000L, 2, 0L));
             }
+        }
+
+        @Test
+        void replicaStaysInTheDirectoryOfItsShard() {
+            TopicImage topic = cluster.create("a", 3);
+            cluster.logDirs = new StoredInTwo(topic, 1, 50_000);
+            int inA = topic.shardOf(0) % 2 == 0 ? 0 : 1;
+
+            assertThat(move("a", inA, "/data/a")).isEqualTo(Errors.NONE);
+            assertThat(move("a", inA, "/data/b")).isEqualTo(Errors.POLICY_VIOLATION);
+            assertThat(move("a", inA, "/data/c")).isEqualTo(Errors.LOG_DIR_NOT_FOUND);
+            assertThat(move("a", 3, "/data/a")).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+            assertThat(move("missing", 0, "/data/a")).isEqualTo(Errors.REPLICA_NOT_AVAILABLE);
+        }
+
+        private Errors move(String topic, int partition, String path) {
+            AlterReplicaLogDir directory = new AlterReplicaLogDir().setPath(path);
+            directory.topics().add(new AlterReplicaLogDirTopic().setName(topic).setPartitions(List.of(partition)));
+            AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+            request.dirs().add(directory);
+            AlterReplicaLogDirsResponseData response = cluster.send(ApiKeys.ALTER_REPLICA_LOG_DIRS, 2, request);
+            return Errors.forCode(response.results().get(0).partitions().get(0).errorCode());
         }
 
         @Test

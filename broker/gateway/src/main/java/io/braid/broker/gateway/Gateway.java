@@ -58,7 +58,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     private final Routes routes;
     private final ApiCatalog catalog;
     private final ApiVersionsHandler versions;
-    private final ApiVersionsHandler versionsWithoutScans;
+    private final ApiVersionsHandler olderVersions;
     private final Map<EventLoop, PeerLinks> links = new ConcurrentHashMap<>();
     private final AtomicInteger threads = new AtomicInteger();
     private final AtomicLong warnedMs = new AtomicLong(Long.MIN_VALUE / 2);
@@ -95,9 +95,21 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         // Released clients take a listener that advertises the watch for a direct one.
         ApiCatalog advertised = catalog(catalog, key -> key != WatchApi.KEY);
         this.versions = new ApiVersionsHandler(advertised, brokerId, metadata);
-        this.versionsWithoutScans =
-                new ApiVersionsHandler(catalog(advertised, key -> !ScanRouting.serves(key)), brokerId, metadata);
+        this.olderVersions = new ApiVersionsHandler(forOlderBrokers(advertised), brokerId, metadata);
         metadata.onImage((before, after) -> links.forEach((loop, of) -> loop.execute(() -> of.onImage(after))));
+    }
+
+    /** Omits the requests that brokers below {@link MetadataVersion#GATEWAY_SCANS} may reject when forwarded. */
+    private static ApiCatalog forOlderBrokers(ApiCatalog all) {
+        ApiCatalog.Builder offered = ApiCatalog.builder();
+        for (Api api : all.apis()) {
+            if (api.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT.id || api.key() == ApiKeys.STREAMS_GROUP_DESCRIBE.id) {
+                offered.kafka(ApiKeys.forId(api.key()), (short) 0, (short) 0);
+            } else if (!ScanRouting.serves(api.key())) {
+                offered.add(api);
+            }
+        }
+        return offered.build();
     }
 
     private static ApiCatalog catalog(ApiCatalog all, Predicate<Short> keys) {
@@ -125,7 +137,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             if (requested.nodeId() >= 0) {
                 requested.setNodeId(brokerId); // accept whichever node id the client expects
             }
-            (forwardsScans() ? versions : versionsWithoutScans).handle(request);
+            (forwardsScans() ? versions : olderVersions).handle(request);
         } else if (ScanRouting.serves(request.apiKey())) {
             forward(request, forwardsScans() ? ScanRouting.broker(map(), request.body()) : brokerId);
         } else if (request.apiKey() == ApiKeys.FETCH.id) {

@@ -107,6 +107,7 @@ final class SplitRoutings {
                 reading(
                         flat(StreamsGroupDescribeRequestData::groupIds, id -> id),
                         original -> new StreamsGroupDescribeRequestData()
+                                .setIncludeTopologyDescription(original.includeTopologyDescription())
                                 .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())),
                 new Response<>(
                         flat(StreamsGroupDescribeResponseData::groups, group -> group.groupId()),

@@ -81,6 +81,9 @@ import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDir;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -135,9 +138,11 @@ import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -377,6 +382,11 @@ final class AccessRows {
                         .setGroupId(names.group()),
                 group(READ),
                 topic(DESCRIBE));
+        add(
+                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                0,
+                names -> new StreamsGroupTopologyDescriptionUpdateRequestData().setGroupId(names.group()),
+                group(READ));
         add(ApiKeys.LIST_GROUPS, 5, names -> new ListGroupsRequestData());
     }
 
@@ -525,6 +535,21 @@ final class AccessRows {
                                 .setTopicName("__cluster_metadata")
                                 .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData())))),
                 cluster(DESCRIBE));
+        add(
+                ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                2,
+                names -> {
+                    AlterReplicaLogDir directory = new AlterReplicaLogDir().setPath("/missing");
+                    directory
+                            .topics()
+                            .add(new AlterReplicaLogDirTopic()
+                                    .setName(names.topic())
+                                    .setPartitions(List.of(0)));
+                    AlterReplicaLogDirsRequestData request = new AlterReplicaLogDirsRequestData();
+                    request.dirs().add(directory);
+                    return request;
+                },
+                cluster(ALTER));
         add(ApiKeys.DESCRIBE_LOG_DIRS, 4, names -> new DescribeLogDirsRequestData().setTopics(null), cluster(DESCRIBE));
         add(
                 ApiKeys.CREATE_TOPICS,
@@ -615,6 +640,11 @@ final class AccessRows {
         add(ApiKeys.ADD_RAFT_VOTER, 0, names -> new AddRaftVoterRequestData().setClusterId(null), cluster(ALTER));
         add(ApiKeys.REMOVE_RAFT_VOTER, 0, names -> new RemoveRaftVoterRequestData().setClusterId(null), cluster(ALTER));
         add(ApiKeys.UPDATE_FEATURES, 1, names -> new UpdateFeaturesRequestData(), cluster(ALTER));
+        add(
+                ApiKeys.UNREGISTER_CONTROLLER,
+                0,
+                names -> new UnregisterControllerRequestData().setControllerId(77),
+                cluster(ALTER));
         add(ApiKeys.UNREGISTER_BROKER, 0, names -> new UnregisterBrokerRequestData().setBrokerId(77), cluster(ALTER));
         add(
                 ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,

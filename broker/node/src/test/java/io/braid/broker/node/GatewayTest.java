@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListStreamsGroupOffsetsSpec;
@@ -260,8 +261,13 @@ class GatewayTest {
                             response -> response.activeTasks() != null
                                     && response.activeTasks().size() == 2)
                     .memberEpoch();
-            StreamsGroupDescription group =
-                    admin.describeStreamsGroups(List.of("app")).all().get().get("app");
+            StreamsGroupDescription group = admin.describeStreamsGroups(
+                            List.of("app"), new DescribeStreamsGroupsOptions().includeTopologyDescription(true))
+                    .all()
+                    .get()
+                    .get("app");
+            assertThat(group.topologyDescriptionStatus().name()).isEqualTo("NOT_STORED");
+            assertThat(group.assignorName()).contains("sticky");
             assertThat(group.groupState()).isEqualTo(GroupState.STABLE);
             assertThat(group.subtopologies())
                     .filteredOn(subtopology -> subtopology.subtopologyId().equals("1"))
@@ -316,7 +322,7 @@ class GatewayTest {
 
     private static StreamsGroupHeartbeatResponseData streamsHeartbeat(
             RawConnection member, StreamsGroupHeartbeatRequestData request) throws Exception {
-        return member.call(ApiKeys.STREAMS_GROUP_HEARTBEAT, 0, request.setGroupId("app"));
+        return member.call(ApiKeys.STREAMS_GROUP_HEARTBEAT, 1, request.setGroupId("app"));
     }
 
     @SuppressWarnings("removal") // only a consumer can create this otherwise

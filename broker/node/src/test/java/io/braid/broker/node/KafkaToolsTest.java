@@ -31,6 +31,8 @@ import org.apache.kafka.common.errors.VoterNotFoundException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
@@ -156,10 +158,28 @@ class KafkaToolsTest {
             brokers.addRaftVoter(9, DIRECTORY, address).all().get();
             awaitControllers(3);
 
+            assertThatThrownBy(() -> controllers.unregisterController(9).all().get())
+                    .hasCauseInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("braid quorum remove");
             controllers.removeRaftVoter(9, DIRECTORY).all().get();
+            controllers.unregisterController(9).all().get();
             awaitControllers(2);
+            brokers.unregisterController(8).all().get();
             assertThatThrownBy(() -> brokers.removeRaftVoter(8, DIRECTORY).all().get())
                     .hasCauseInstanceOf(VoterNotFoundException.class);
+        }
+    }
+
+    @Test
+    void topologyDescriptionIsRejectedWithAReason() throws Exception {
+        try (RawConnection connection = new RawConnection(cluster.node(1).port())) {
+            StreamsGroupTopologyDescriptionUpdateResponseData response = connection.call(
+                    ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                    0,
+                    new StreamsGroupTopologyDescriptionUpdateRequestData().setGroupId("app"));
+
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
+            assertThat(response.errorMessage()).contains("does not store topology descriptions");
         }
     }
 

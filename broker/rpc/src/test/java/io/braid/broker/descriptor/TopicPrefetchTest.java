@@ -121,8 +121,14 @@ class TopicPrefetchTest {
                         .anyMatch(schema -> String.valueOf(schema).contains("topic")))
                 .filter(api -> RequestTopics.of(api.messageType.newRequest()).equals(NamedTopics.NONE));
 
-        // The first looks topics up in the background, and the second names only the metadata log.
-        assertThat(withoutRow).containsExactly(ApiKeys.DESCRIBE_LOG_DIRS, ApiKeys.DESCRIBE_QUORUM);
+        // The first two look topics up in the background, the third names only the metadata log, and the last
+        // never looks topics up.
+        assertThat(withoutRow)
+                .containsExactly(
+                        ApiKeys.ALTER_REPLICA_LOG_DIRS,
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        ApiKeys.DESCRIBE_QUORUM,
+                        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE);
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -58,8 +60,12 @@ import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -199,6 +205,15 @@ final class ChangeSummary {
         if (request instanceof UnregisterBrokerRequestData unregister) {
             return "broker " + unregister.brokerId();
         }
+        if (request instanceof UnregisterControllerRequestData unregister) {
+            return "controller " + unregister.controllerId();
+        }
+        if (request instanceof AlterReplicaLogDirsRequestData alter) {
+            return list(alter.dirs(), dir -> list(dir.topics(), topic -> topic.name()) + " to " + dir.path());
+        }
+        if (request instanceof StreamsGroupTopologyDescriptionUpdateRequestData update) {
+            return update.groupId();
+        }
         if (request instanceof SubmitCommandRequest submit) {
             try {
                 return CommandCodec.decode(submit.proposal()).command().toString();
@@ -320,6 +335,19 @@ final class ChangeSummary {
         }
         if (response instanceof UnregisterBrokerResponseData unregistered) {
             return count(List.of(unregistered), result -> result.errorCode());
+        }
+        if (response instanceof UnregisterControllerResponseData unregistered) {
+            return count(List.of(unregistered), result -> result.errorCode());
+        }
+        if (response instanceof AlterReplicaLogDirsResponseData altered) {
+            return count(
+                    altered.results().stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .toList(),
+                    result -> result.errorCode());
+        }
+        if (response instanceof StreamsGroupTopologyDescriptionUpdateResponseData updated) {
+            return count(List.of(updated), result -> result.errorCode());
         }
         if (response instanceof DeletePrefixResponse deleted) {
             return deleted.error() == Errors.NONE

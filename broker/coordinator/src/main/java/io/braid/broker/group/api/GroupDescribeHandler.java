@@ -40,6 +40,8 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
     /** The first version of DescribeGroups that has error messages. */
     private static final int ERROR_MESSAGE_VERSION = 6;
 
+    private static final byte TOPOLOGY_NOT_STORED = 1;
+
     private interface FailedGroup<G> {
         G create(short version, String groupId, Errors error);
     }
@@ -62,14 +64,14 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
     private final Function<Q, List<String>> groupIds;
     private final Predicate<Q> includesOperations;
     private final GroupType<G> type;
-    private final Function<List<G>, R> response;
+    private final BiFunction<Q, List<G>, R> response;
 
     private GroupDescribeHandler(
             Authorizer authorizer,
             Function<Q, List<String>> groupIds,
             Predicate<Q> includesOperations,
             GroupType<G> type,
-            Function<List<G>, R> response) {
+            BiFunction<Q, List<G>, R> response) {
         this.authorizer = authorizer;
         this.groupIds = groupIds;
         this.includesOperations = includesOperations;
@@ -94,7 +96,7 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                         group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
-                rows -> new DescribeGroupsResponseData().setGroups(rows));
+                (request, rows) -> new DescribeGroupsResponseData().setGroups(rows));
     }
 
     /** Handles ConsumerGroupDescribe (KIP-848). */
@@ -117,7 +119,7 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                         group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
-                rows -> new ConsumerGroupDescribeResponseData().setGroups(rows));
+                (request, rows) -> new ConsumerGroupDescribeResponseData().setGroups(rows));
     }
 
     /** Handles ShareGroupDescribe (KIP-932). */
@@ -139,7 +141,7 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                         group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
-                rows -> new ShareGroupDescribeResponseData().setGroups(rows));
+                (request, rows) -> new ShareGroupDescribeResponseData().setGroups(rows));
     }
 
     /** Handles StreamsGroupDescribe (KIP-1071). */
@@ -159,7 +161,15 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                         group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
-                rows -> new StreamsGroupDescribeResponseData().setGroups(rows));
+                GroupDescribeHandler::streamsResponse);
+    }
+
+    private static StreamsGroupDescribeResponseData streamsResponse(
+            StreamsGroupDescribeRequestData request, List<StreamsGroupDescribeResponseData.DescribedGroup> groups) {
+        if (request.includeTopologyDescription()) {
+            groups.forEach(group -> group.setTopologyDescriptionStatus(TOPOLOGY_NOT_STORED));
+        }
+        return new StreamsGroupDescribeResponseData().setGroups(groups);
     }
 
     private static Stream<String> topologyTopics(StreamsGroupDescribeResponseData.DescribedGroup group) {
@@ -186,15 +196,17 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                     if (includesOperations.test(request)) {
                         groups.forEach(group -> addOperations(caller, group));
                     }
-                    return response.apply(groups);
+                    return response.apply(request, groups);
                 });
     }
 
     @Override
     public R failure(short version, Q request, Errors error) {
-        return response.apply(groupIds.apply(request).stream()
-                .map(id -> type.failed().create(version, id, error))
-                .toList());
+        return response.apply(
+                request,
+                groupIds.apply(request).stream()
+                        .map(id -> type.failed().create(version, id, error))
+                        .toList());
     }
 
     /** Returns only the id and an error if the group reveals a topic that the caller may not describe, as Kafka does. */

@@ -14,9 +14,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Registers the handlers of all group APIs except FindCoordinator, which also serves transactions. */
 public record GroupHandlers(GroupService groups, MetadataSource metadata, Authorizer authorizer, Executor background) {
-    /** The version of Kafka 4.3. Version 1 adds warm-up tasks and topology descriptions. */
-    private static final int STREAMS_VERSION = 0;
-
     public void addTo(HandlerTable.Builder table) {
         GroupCoordinator coordinator = groups.coordinator();
         SingleGroupHandlers single = new SingleGroupHandlers(coordinator, authorizer);
@@ -57,14 +54,11 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
         GroupCoordinator coordinator = groups.coordinator();
         table.kafka(
                         ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                        0,
-                        STREAMS_VERSION,
                         new StreamsGroupHeartbeatHandler(coordinator, protocol, authorizer, topics, background))
+                .kafka(ApiKeys.STREAMS_GROUP_DESCRIBE, GroupDescribeHandler.streams(coordinator, protocol, authorizer))
                 .kafka(
-                        ApiKeys.STREAMS_GROUP_DESCRIBE,
-                        0,
-                        STREAMS_VERSION,
-                        GroupDescribeHandler.streams(coordinator, protocol, authorizer));
+                        ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
+                        new SingleGroupHandlers(coordinator, authorizer).topologyDescription());
     }
 
     /** Registers the membership APIs of share groups. */

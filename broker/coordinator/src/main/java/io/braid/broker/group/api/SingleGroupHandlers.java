@@ -24,6 +24,8 @@ import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResp
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
+import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -60,6 +62,22 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
                 (caller, version, request) -> groups.heartbeat(request, GroupAccess.info(caller, version)),
                 (version, request, error) -> new HeartbeatResponseData()
                         .setErrorCode((error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error).code()));
+    }
+
+    /** Rejects topology descriptions (KIP-1331), as Kafka does without a plugin. Heartbeats never request one. */
+    RespondingHandler<
+                    StreamsGroupTopologyDescriptionUpdateRequestData, StreamsGroupTopologyDescriptionUpdateResponseData>
+            topologyDescription() {
+        return requiring(
+                AclOperation.READ,
+                StreamsGroupTopologyDescriptionUpdateRequestData::groupId,
+                (caller, version, request) ->
+                        CompletableFuture.completedFuture(new StreamsGroupTopologyDescriptionUpdateResponseData()
+                                .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
+                                .setErrorMessage(
+                                        "Braid does not store topology descriptions; use Topology.describe()")),
+                (version, request, error) ->
+                        new StreamsGroupTopologyDescriptionUpdateResponseData().setErrorCode(error.code()));
     }
 
     /** Handles LeaveGroup from members and administrators. */

@@ -36,6 +36,7 @@ final class StreamsGroupDescriber {
                 .setGroupId(group.groupId())
                 .setGroupState(group.stateName())
                 .setGroupEpoch(group.epoch())
+                .setAssignorName("sticky")
                 .setAssignmentEpoch(group.assignmentEpoch())
                 .setTopology(new Topology().setEpoch(group.topology().epoch()).setSubtopologies(subtopologies))
                 .setMembers(group.members().stream()
