@@ -7,6 +7,7 @@ import io.braid.broker.config.ListEdit;
 import io.braid.broker.config.QueueKeys;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
@@ -149,6 +150,11 @@ public final class ConfigAlterer {
                 .or(() -> malformed(alteration))
                 .or(() -> configs.validateResource(resource))
                 .or(() -> invalid(image, alteration))
+                .or(() -> alteration.edits().stream()
+                        .filter(edit -> edit.kind() != Kind.DELETE.id())
+                        .flatMap(edit ->
+                                SubjectAccess.deniedSetting(authorizer, caller, edit.key(), edit.value()).stream())
+                        .findFirst())
                 .or(() -> deadLetterTopic(image, alteration)
                         .flatMap(topic -> ConfigAccess.deniedDeadLetters(
                                 authorizer, caller, topic, image.topic(topic).isPresent())));

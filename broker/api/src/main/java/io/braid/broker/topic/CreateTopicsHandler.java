@@ -9,6 +9,7 @@ import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
+import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.controller.CommandResult;
 import io.braid.controller.NewTopic;
 import io.braid.image.ClusterImage;
@@ -79,6 +80,10 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
             Optional<ApiError> rejection = validate(caller, topic.name(), repeated)
                     .or(() -> check.validate(image, dynamic, topic))
                     .or(() -> views.validate(caller, topic))
+                    .or(() -> topic.configs().stream()
+                            .flatMap(set ->
+                                    SubjectAccess.deniedSetting(authorizer, caller, set.name(), set.value()).stream())
+                            .findFirst())
                     .or(() -> misplaced(image, topic, planned));
             rejection.ifPresentOrElse(error -> rejected.put(topic.name(), error), () -> valid.add(planned));
         }
