@@ -14,6 +14,7 @@ import io.braid.broker.cleaner.LeftoverOriginals;
 import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.component.Component;
+import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.SaslKeys;
@@ -34,15 +35,20 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.PeerHighWatermarks;
 import io.braid.broker.replication.ShardRecovery;
+import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.broker.shard.ShardServices;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.tls.ClusterTls;
+import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /**
  * The list of a broker's components, and the members that {@link BrokerRole} needs for the steps of its startup.
@@ -125,10 +131,21 @@ record BrokerComponents(
                 node.logs(),
                 peers,
                 list.add(RequestPools.of(runtime, config.requests().readerThreads(), node.metrics())),
+                schemas(config, metadata, list),
                 node.heap(),
                 memory,
                 clients,
                 node.metrics());
+    }
+
+    private static Registry schemas(NodeConfig config, SessionMetadata metadata, Lifecycle list) {
+        ExecutorService workers = metadata.runtime().pool("braid-registry-%d", 2, 30, new LinkedBlockingQueue<>());
+        list.add(Component.closing(workers::shutdown));
+        Set<String> superUsers = AccessConfig.of(config.values()).superUsers();
+        return new Registry(metadata, workers, user -> {
+            boolean exempt = user.equals(Principal.ANONYMOUS) || superUsers.contains(user.toString());
+            return MemoryKeys.schemaQuota(config.values(), exempt ? "" : user.toString());
+        });
     }
 
     private static LogCleaner addCleaner(BrokerContext node, MoveRole moves, Lifecycle list) {

@@ -9,6 +9,7 @@ import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.ShardCoordinatorLog;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.PoolPolicy;
@@ -29,6 +30,7 @@ record BrokerContext(
         LogDirectories logs,
         PeerCalls peers,
         RequestPools pools,
+        Registry schemas,
         HeapShares heap,
         DirectMemory memory,
         ClientMemory clients,

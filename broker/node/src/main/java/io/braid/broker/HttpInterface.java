@@ -29,6 +29,7 @@ import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.queue.QueueRoutes;
 import io.braid.broker.http.queue.WorkerRoutes;
 import io.braid.broker.http.record.RecordRoutes;
+import io.braid.broker.http.registry.RegistryRoutes;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
@@ -57,14 +58,16 @@ final class HttpInterface {
             BrokerContext node, Supplier<Map<String, Long>> storedBytes, Passwords passwords, Gateway gateway) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
+        List<Route> routes = routes(
+                cluster,
+                node.metrics().history(),
+                AccessConfig.of(config.values()).enabled(),
+                storedBytes,
+                registry(node));
+        routes.addAll(new RegistryRoutes(cluster, node.schemas()).routes());
         return new HttpApi(
                 node.runtime(),
-                new Router(routes(
-                        cluster,
-                        node.metrics().history(),
-                        AccessConfig.of(config.values()).enabled(),
-                        storedBytes,
-                        registry(node))),
+                new Router(routes),
                 gateway,
                 node.runtime().pool("braid-http-%d", THREADS, 30, new LinkedBlockingQueue<>()),
                 names(config),

@@ -246,7 +246,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         LOG.info("connection closed reason=\"{}\" listener=admin remote={}", reason, channel.remoteAddress());
         boolean responded = current != null && current.responded;
         Response response = current != null && current.forApi
-                ? Response.error(status, "REFUSED", reason)
+                ? Response.error(current.request, status, "REFUSED", reason)
                 : Response.of(status, reason);
         if (current != null) {
             current.responded = true;

@@ -167,14 +167,18 @@ public final class AdminServer implements AutoCloseable {
         catchingUp = check;
     }
 
-    /** Returns whether a path belongs to the REST API, which {@link #open} enables. */
+    /** Returns whether a path belongs to the REST API or the schema registry, which {@link #open} enables. */
     static boolean isApiPath(String path) {
+        if (RegistryProtocol.isPath(path)) {
+            return true;
+        }
         return path.startsWith(API_PREFIX)
                 && (path.length() == API_PREFIX.length() || "/?".indexOf(path.charAt(API_PREFIX.length())) >= 0);
     }
 
     private static void notOpen(Exchange exchange) {
         exchange.respond(Response.error(
+                        exchange.request(),
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
                         "BROKER_NOT_AVAILABLE",
                         "no broker is ready on this node; check /readyz")

@@ -6,7 +6,7 @@ public final class HttpLimits {
     public static final int MAX_HEADER_BYTES = 16 << 10;
     public static final int MAX_HEADER_FIELDS = 100;
 
-    /** The limit for a request body under {@code /v1}. */
+    /** The limit for a request body under {@code /v1} or to the schema registry. */
     public static final int MAX_BODY_BYTES = 8 << 20;
 
     /** The limit for a request body on any other path, where it is ignored. */
@@ -35,13 +35,19 @@ public final class HttpLimits {
 
     public static final int MAX_READ_PARTITIONS = 256;
     public static final int MAX_RESET_PARTITIONS = 10_000;
-    public static final int MAX_CONNECTIONS = 1000;
+    public static final int MAX_CONNECTIONS = 1500;
 
     /** The limit for the total size of unsent responses that need no authentication, such as metrics. */
     public static final int MAX_PUBLIC_RESPONSE_BYTES = 8 << 20;
 
     /** The limit for in-flight requests under {@code /v1}, across all users. */
     public static final int MAX_REQUESTS = 128;
+
+    /** The limit for in-flight requests to the schema registry, which many clients send when they start together. */
+    public static final int MAX_REGISTRY_REQUESTS = 500;
+
+    /** The limit for the JSON of a schema's {@code metadata} and {@code ruleSet}. */
+    public static final int MAX_SCHEMA_ATTRIBUTE_CHARS = 64 << 10;
 
     /** The limit for event streams, across all users. */
     public static final int MAX_STREAMS = 200;

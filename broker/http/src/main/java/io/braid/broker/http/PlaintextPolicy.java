@@ -27,7 +27,7 @@ final class PlaintextPolicy {
         String where = host.isEmpty() ? "https" : "https://" + host + request.prefix() + request.path();
         if (AdminServer.isApiPath(request.path())) {
             return Optional.of(Response.error(
-                    HttpResponseStatus.FORBIDDEN, "TLS_REQUIRED", "this port requires TLS; use " + where));
+                    request, HttpResponseStatus.FORBIDDEN, "TLS_REQUIRED", "this port requires TLS; use " + where));
         }
         Response response = Response.of(HttpResponseStatus.TEMPORARY_REDIRECT, "this port requires TLS; use " + where);
         return Optional.of(host.isEmpty() ? response : response.with("location", where + query(request)));

@@ -91,7 +91,13 @@ public final class Response {
         return json(HttpResponseStatus.OK, body);
     }
 
-    /** Builds a response in the error format of the REST API. */
+    /** Builds a response in the error format of the requested API. */
+    static Response error(Request request, HttpResponseStatus status, String code, String message) {
+        return RegistryProtocol.isPath(request.path())
+                ? RegistryProtocol.error(status, status.code(), message)
+                : error(status, code, message);
+    }
+
     static Response error(HttpResponseStatus status, String code, String message) {
         return json(status, Fields.of("error", Fields.of("code", code).with("message", message)));
     }

@@ -40,7 +40,7 @@ public final class ChangeAudit implements RequestHandler {
     public static void writeForcedAbort(Caller caller, String transactionalId, long producerId) {
         log(
                 caller,
-                ApiKeys.INIT_PRODUCER_ID.id,
+                ApiKeys.INIT_PRODUCER_ID.name,
                 "abort producer " + producerId + " of " + transactionalId,
                 Map.of(Errors.NONE, 1));
     }
@@ -48,16 +48,17 @@ public final class ChangeAudit implements RequestHandler {
     private static void write(Caller caller, short api, String description, ApiMessage response) {
         Map<Errors, Integer> results = new EnumMap<>(Errors.class);
         results.putAll(ChangeSummary.results(response));
-        log(caller, api, description + ChangeSummary.created(response), results);
+        log(caller, nameOf(api), description + ChangeSummary.created(response), results);
     }
 
-    private static void log(Caller caller, short api, String description, Map<Errors, Integer> results) {
+    /** Logs a change, with the number of its items by outcome. */
+    public static void log(Caller caller, String request, String description, Map<?, Integer> results) {
         AuditLog.LOG.info(
                 "event=change principal={} address={} client={} request={} what={} results={}",
                 AuditLog.quoted(caller.principal().toString()),
                 caller.remoteAddress().getAddress().getHostAddress(),
                 AuditLog.quoted(caller.clientId()),
-                nameOf(api),
+                request,
                 AuditLog.quoted(description),
                 results);
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.http.api;
 
+import io.braid.broker.http.RegistryProtocol;
 import io.braid.broker.http.Request;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -44,7 +45,9 @@ final class CrossSiteCheck {
         if (WITH_BODY.contains(request.method())) {
             String type = request.header(HttpHeaderNames.CONTENT_TYPE).orElse("");
             int end = type.indexOf(';');
-            if (!JSON.equalsIgnoreCase((end < 0 ? type : type.substring(0, end)).trim())) {
+            String media = (end < 0 ? type : type.substring(0, end)).trim().toLowerCase(Locale.ROOT);
+            if (!media.equals(JSON)
+                    && !(RegistryProtocol.isPath(request.path()) && RegistryProtocol.BODY_TYPES.contains(media))) {
                 throw new HttpError(
                         HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
                         "UNSUPPORTED_MEDIA_TYPE",

@@ -9,6 +9,7 @@ import io.braid.broker.http.Exchange;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.RegistryProtocol;
 import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
@@ -34,12 +35,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the REST API under {@code /v1}. Thread-safe. */
+/** Serves the REST API under {@code /v1}, and the schema registry. Thread-safe. */
 public final class HttpApi implements HttpService, AutoCloseable {
     private static final int MAX_SECONDS = 45;
 
     /** Requests and streams up to this size bypass the memory budget, because their number is already limited. */
     private static final int SMALL_BYTES = 64 << 10;
+
+    private static final int SMALL_REGISTRY_BYTES = 8 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 
@@ -53,6 +56,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final Authorizer authorizer;
     private final SharedCapacity requestSlots =
             new SharedCapacity("HTTP requests in flight", HttpLimits.MAX_REQUESTS, 0);
+    private final SharedCapacity registrySlots =
+            new SharedCapacity("schema registry requests in flight", HttpLimits.MAX_REGISTRY_REQUESTS, 0);
     private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
     private final SharedCapacity pollSlots = new SharedCapacity("waiting receives", HttpLimits.MAX_LONG_POLLS, 0);
     private final SharedCapacity memory;
@@ -93,14 +98,14 @@ public final class HttpApi implements HttpService, AutoCloseable {
         try {
             sites.check(exchange.request());
         } catch (HttpError e) {
-            exchange.respond(e.toResponse());
+            exchange.respond(e.toResponse(exchange.request()));
             return;
         }
         var unused = authenticator.authenticate(exchange.request()).whenComplete((identity, failure) -> {
             if (failure == null) {
                 serve(exchange, identity);
             } else {
-                exchange.respond(errorResponse(failure));
+                exchange.respond(errorOf(failure).toResponse(exchange.request()));
             }
         });
     }
@@ -121,11 +126,12 @@ public final class HttpApi implements HttpService, AutoCloseable {
     }
 
     private void serve(Exchange exchange, Identity identity) {
-        Lease slot = requestSlots.lease(identity.principal());
+        SharedCapacity slots = RegistryProtocol.isPath(exchange.request().path()) ? registrySlots : requestSlots;
+        Lease slot = slots.lease(identity.principal());
         try {
             slot.add(1);
         } catch (HttpError e) {
-            exchange.respond(e.toResponse());
+            exchange.respond(e.toResponse(exchange.request()));
             return;
         }
         exchange.admit();
@@ -136,6 +142,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
     private final class Admitted {
         private final Exchange exchange;
         private final Request request;
+        private final boolean forRegistry;
         private final Identity identity;
         private final Lease slot;
         private final Lease bytes;
@@ -146,10 +153,11 @@ public final class HttpApi implements HttpService, AutoCloseable {
         Admitted(Exchange exchange, Identity identity, Lease slot) {
             this.exchange = exchange;
             this.request = exchange.request();
+            this.forRegistry = RegistryProtocol.isPath(request.path());
             this.identity = identity;
             this.slot = slot;
             this.pollSlot = pollSlots.lease(identity.principal());
-            this.bytes = memory.lease(identity.principal());
+            this.bytes = memory.lease(identity.principal(), forRegistry ? SMALL_REGISTRY_BYTES : SMALL_BYTES);
             this.client = new Client(gateway, clientIds, threads, request.peer(), identity.principal());
         }
 
@@ -163,8 +171,11 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
 
         private CompletableFuture<Response> route() {
-            Router.Match match = router.find(request.method(), request.path());
-            Query query = Query.parse(request.query(), match.route().parameters());
+            String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
+            Router.Match match = router.find(request.method(), path);
+            Query query = forRegistry
+                    ? Query.parseLeniently(request.query())
+                    : Query.parse(request.query(), match.route().parameters());
             return match.route()
                     .handler()
                     .handle(new Call(request, match.path(), query, client, bytes, this::readBody, this::startLongPoll));
@@ -207,7 +218,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
 
         private Response failed(Throwable failure) {
             undelivered.complete(null);
-            Response response = errorResponse(failure);
+            Response response = errorOf(failure).toResponse(exchange.request());
             bytes.force(response.bodyBytes());
             return response;
         }
@@ -259,29 +270,26 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
     }
 
-    private static Response errorResponse(Throwable failure) {
+    private static HttpError errorOf(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof HttpError rejection) {
-            return rejection.toResponse();
+            return rejection;
         }
         if (cause instanceof TimeoutException) {
-            return HttpError.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s")
-                    .toResponse();
+            return HttpError.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s");
         }
         if (cause instanceof RejectedExecutionException) {
-            return HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down")
-                    .toResponse();
+            return HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down");
         }
         if (cause instanceof ApiException) {
-            return HttpError.of(Errors.forException(cause), cause.getMessage()).toResponse();
+            return HttpError.of(Errors.forException(cause), cause.getMessage());
         }
         LOG.error("event=http_request_failed", cause);
         return new HttpError(
-                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                        Errors.UNKNOWN_SERVER_ERROR.name(),
-                        "internal error; see the node's log")
-                .toResponse();
+                HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                Errors.UNKNOWN_SERVER_ERROR.name(),
+                "internal error; see the node's log");
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.braid.broker.http.api;
 
+import io.braid.broker.http.RegistryProtocol;
+import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -121,7 +123,18 @@ public final class HttpError extends RuntimeException {
     }
 
     public Response toResponse() {
-        Response response = Response.json(status, Fields.of("error", fields()));
+        return withHeaders(Response.json(status, Fields.of("error", fields())));
+    }
+
+    /** Returns the response in the error format of the requested API. */
+    Response toResponse(Request request) {
+        return RegistryProtocol.isPath(request.path())
+                ? withHeaders(RegistryProtocol.error(status, status.code(), getMessage()))
+                : toResponse();
+    }
+
+    private Response withHeaders(Response plain) {
+        Response response = plain;
         for (Map.Entry<String, String> header : headers.entrySet()) {
             response = response.with(header.getKey(), header.getValue());
         }

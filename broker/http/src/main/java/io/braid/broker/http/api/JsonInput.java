@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.braid.broker.schema.SchemaLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,10 @@ public final class JsonInput {
     public static final int MAX_TREE_STRING_BYTES = Short.MAX_VALUE;
 
     private static final JsonFactory STREAMS = factory(StreamReadConstraints.builder());
+
+    private static final JsonFactory SCHEMAS = factory(StreamReadConstraints.builder()
+            .maxTokenCount(MAX_TREE_TOKENS)
+            .maxStringLength(2 * SchemaLimits.MAX_SCHEMA_BYTES)); // the registry explains a smaller excess
 
     private static final JsonMapper TREES = JsonMapper.builder(factory(StreamReadConstraints.builder()
                     .maxTokenCount(MAX_TREE_TOKENS)
@@ -57,6 +62,11 @@ public final class JsonInput {
         ObjectNode tree = parse(TREES.getFactory(), body, parser -> TREES.<ObjectNode>readTree(parser));
         checkStrings(tree);
         return tree;
+    }
+
+    /** Like {@link #tree}, but allows strings that are as long as a schema. */
+    public static ObjectNode schemaTree(InputStream body) {
+        return parse(SCHEMAS, body, parser -> TREES.<ObjectNode>readTree(parser));
     }
 
     /** Passes a JSON object of any size to a reader, or throws an {@link HttpError}. */

@@ -33,6 +33,13 @@ public final class Query {
         return new Query(values);
     }
 
+    /** Accepts any parameters, and joins repeated ones with commas. */
+    static Query parseLeniently(String text) {
+        Map<String, String> values = new LinkedHashMap<>();
+        UrlDecoding.query(text).forEach((name, given) -> values.put(name, String.join(",", given)));
+        return new Query(values);
+    }
+
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name));
     }
@@ -58,12 +65,12 @@ public final class Query {
         throw HttpError.invalid(name + "=" + text + " is not an integer from " + min + " to " + max);
     }
 
-    /** Returns a boolean parameter. A parameter without a value is true. */
+    /** Returns a boolean parameter. A parameter without a value is true. Python clients capitalize the value. */
     public boolean flag(String name) {
         String text = values.getOrDefault(name, "false");
         return switch (text) {
-            case "", "true" -> true;
-            case "false" -> false;
+            case "", "true", "True" -> true;
+            case "false", "False" -> false;
             default -> throw HttpError.invalid(name + "=" + text + " is neither true nor false");
         };
     }

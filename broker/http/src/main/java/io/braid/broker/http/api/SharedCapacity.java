@@ -43,16 +43,23 @@ public final class SharedCapacity {
 
     /** Returns an empty lease. */
     Lease lease(Principal user) {
-        return new Lease(user);
+        return lease(user, exempt);
+    }
+
+    /** Returns an empty lease with a different exempt size. */
+    Lease lease(Principal user, long exemptSize) {
+        return new Lease(user, exemptSize);
     }
 
     /** The part of the capacity that one request or stream holds. */
     public final class Lease implements AutoCloseable {
         private final Principal user;
+        private final long exemptSize;
         private long size;
         private boolean closed;
 
-        private Lease(Principal user) {
+        private Lease(Principal user, long exemptSize) {
+            this.exemptSize = exemptSize;
             this.user = user;
         }
 
@@ -98,7 +105,7 @@ public final class SharedCapacity {
         }
 
         private long counted(long amount) {
-            return amount > exempt ? amount : 0;
+            return amount > exemptSize ? amount : 0;
         }
 
         private Optional<HttpError> check(long more) {
