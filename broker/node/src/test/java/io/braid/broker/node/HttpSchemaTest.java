@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.schema.MockRegistry;
+import io.braid.broker.schema.ProtoLimits;
 import io.braid.broker.schema.SchemaLimits;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -207,6 +208,20 @@ class HttpSchemaTest {
             assertThat(roundTrip(encode(id, "31")).get("content").asInt()).isOne();
         }
         assertThat(registry.requests()).filteredOn("/schemas/ids/20"::equals).hasSize(2);
+    }
+
+    @Test
+    @Limit(
+            kind = INPUT,
+            of = "Declarations in a Protobuf schema and its references",
+            value = ProtoLimits.MAX_DECLARATIONS,
+            unit = "declarations",
+            error = "invalid schema")
+    void protobufDeclarationsAreBounded() throws Exception {
+        registry.register(39, "PROTOBUF", "enum E {" + "A = 1;".repeat(ProtoLimits.MAX_DECLARATIONS) + "}");
+
+        assertThat(roundTrip(encode(39, "00")).get("error").asText())
+                .contains(ProtoLimits.MAX_DECLARATIONS + " declarations");
     }
 
     @Test

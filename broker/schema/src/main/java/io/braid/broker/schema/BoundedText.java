@@ -8,11 +8,7 @@ final class BoundedText extends Writer {
     private final int maxChars;
 
     BoundedText(Encoded data) {
-        this(SchemaLimits.maxJsonChars(data.payload().remaining()));
-    }
-
-    BoundedText(int maxChars) {
-        this.maxChars = maxChars;
+        this.maxChars = SchemaLimits.maxJsonChars(data.payload().remaining());
     }
 
     @Override

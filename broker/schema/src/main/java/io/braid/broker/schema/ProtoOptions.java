@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
@@ -17,13 +16,14 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Converts options between text and descriptors, with the definitions in one file and its imports. Single use. */
 final class ProtoOptions {
     private static final int MAX_VALUES = 50_000;
     private static final int MAX_CHARS = 2 * SchemaLimits.MAX_SCHEMA_BYTES;
-    private static final TextFormat.Printer PRINTER =
-            TextFormat.printer().escapingNonAscii(false).emittingSingleLine(true);
 
     private final ExtensionRegistry extensions = ExtensionRegistry.newInstance();
     private final ProtobufSize size = new ProtobufSize(TypeRegistry.getEmptyTypeRegistry(), extensions);
@@ -82,7 +82,7 @@ final class ProtoOptions {
             Object content = dot < 0 || dot == name.length() - 1
                     ? entry.getValue()
                     : Map.of(name.substring(dot + 1), entry.getValue());
-            for (Object item : content instanceof List<?> items ? items : List.of(content)) {
+            for (Object item : items(content)) {
                 encoded = encoded.concat(field(field, scope, item, depth));
             }
         }
@@ -99,9 +99,11 @@ final class ProtoOptions {
                     .toByteString();
         }
         DynamicMessage.Builder holder = DynamicMessage.newBuilder(field.getContainingType());
-        String name = field.isExtension() ? "[" + field.getFullName() + "]" : field.getName();
-        TextFormat.merge(name + ": " + spelling(value), extensions, holder);
-        return holder.buildPartial().toByteString();
+        TextFormat.merge(textName(field) + ": " + spelling(value), extensions, holder);
+        // A map entry also writes the default of its other field, which would replace the real value.
+        return UnknownFieldSet.parseFrom(holder.buildPartial().toByteString())
+                .getField(field.getNumber())
+                .toByteString(field.getNumber());
     }
 
     /** Finds a field, or searches for an extension from the innermost scope outward. */
@@ -147,39 +149,54 @@ final class ProtoOptions {
         }
         try {
             size.check(bytes.newCodedInput(), options.getDescriptorForType());
-            var parser = DynamicMessage.getDefaultInstance(options.getDescriptorForType())
-                    .getParserForType();
-            DiscardUnknownFieldsParser.wrap(parser)
-                    .parsePartialFrom(bytes, extensions)
-                    .getAllFields()
-                    .forEach((field, value) -> {
-                        String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
-                        for (Object item : value instanceof List<?> items ? items : List.of(value)) {
-                            elements.add(element(name, field, item));
-                        }
-                    });
+            Message parsed = DynamicMessage.newBuilder(options.getDescriptorForType())
+                    .mergeFrom(bytes, extensions)
+                    .buildPartial();
+            parsed.getAllFields().forEach((field, value) -> {
+                String name = field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
+                items(value).forEach(item -> elements.add(element(name, field, item)));
+            });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return elements;
     }
 
-    /** Returns an option whose value has the type of a field. */
+    /** Returns an option whose value has the type of a field. Wire prints the kind ENUM verbatim. */
     OptionElement element(String name, FieldDescriptor type, Object value) {
+        return new OptionElement(name, OptionElement.Kind.ENUM, literal(type, value), false);
+    }
+
+    /** Uses Protobuf's printer only for scalars, because a schema's identity must not depend on that printer's layout. */
+    private String literal(FieldDescriptor type, Object value) {
         try {
-            BoundedText text = new BoundedText(MAX_CHARS);
-            PRINTER.printFieldValue(type, value, text);
-            String literal = value instanceof Message
-                    ? "{ " + text.toString().strip().replaceAll("\n *", " ") + " }"
-                    : text.toString();
-            if (value instanceof Number) {
-                literal = literal.replace("Infinity", "inf").replace("NaN", "nan");
+            spend(textName(type).length());
+            if (value instanceof Message message) {
+                StringJoiner fields = new StringJoiner(", ", "{", "}");
+                message.getAllFields().forEach((field, content) -> {
+                    Stream<String> all = items(content).stream().map(item -> literal(field, item));
+                    String text = (field.isMapField() ? all.sorted() : all).collect(Collectors.joining(", "));
+                    fields.add(textName(field) + ": " + (field.isRepeated() ? "[" + text + "]" : text));
+                });
+                return fields.toString();
             }
-            spend(name.length() + literal.length());
-            return new OptionElement(name, OptionElement.Kind.ENUM, literal, false); // Wire prints this kind verbatim
+            StringBuilder text = new StringBuilder();
+            TextFormat.printer().escapingNonAscii(false).printFieldValue(type, value, text);
+            spend(text.length());
+            return value instanceof Number
+                    ? text.toString().replace("Infinity", "inf").replace("NaN", "nan")
+                    : text.toString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String textName(FieldDescriptor field) {
+        return field.isExtension() ? "[" + field.getFullName() + "]" : field.getName();
+    }
+
+    private static List<?> items(Object value) {
+        return value instanceof List<?> items ? items : List.of(value);
     }
 
     private void spend(int more) throws SchemaException {

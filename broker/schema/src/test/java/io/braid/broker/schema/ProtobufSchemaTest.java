@@ -11,6 +11,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -78,7 +79,14 @@ class ProtobufSchemaTest {
             String identity = parse(compiled.toProto()).identity(false);
             // The compiler strips the options of descriptor.proto that have source retention.
             if (compiled.getName().startsWith("google/") && !compiled.equals(DescriptorProtos.getDescriptor())) {
-                try (InputStream source = getClass().getResourceAsStream("/" + compiled.getName())) {
+                // Other libraries contain older copies.
+                URL original = getClass()
+                        .getClassLoader()
+                        .resources(compiled.getName())
+                        .filter(url -> url.getPath().matches(".*/(protobuf-java|proto-google-common-protos)-.*"))
+                        .findFirst()
+                        .orElseThrow();
+                try (InputStream source = original.openStream()) {
                     assertThat(parse(new String(source.readAllBytes(), UTF_8)).identity(false))
                             .isEqualTo(identity);
                 }
@@ -96,7 +104,78 @@ class ProtobufSchemaTest {
         assertThat(converted.text(false))
                 .isEqualTo(converted.identity(false))
                 .isEqualTo(written.identity(false))
-                .isEqualTo("PIN");
+                .isEqualTo(
+                        """
+                        syntax = "proto2";
+                        package shop;
+
+                        import "confluent/meta.proto";
+                        import "google/protobuf/descriptor.proto";
+                        import public "google/type/money.proto";
+
+                        option java_package = "a//b";
+
+                        message Bounds {
+                          optional double low = 1;
+                          optional double high = 2;
+                          repeated .shop.Size sizes = 3;
+                        }
+
+                        message Order {
+                          reserved 20, 30 to 40;
+                          reserved "old";
+                          required string name = 1 [
+                            default = "\u00e4\u00e4\\"\\n",
+                            json_name = "title"
+                          ];
+                          optional bytes mark = 2 [default = "\\377\\000"];
+                          optional double weight = 3 [
+                            (shop.bounds) = {low: 1000.0, high: inf},
+                            default = -inf
+                          ];
+                          repeated int32 counts = 8 [
+                            packed = true,
+                            (shop.bounds) = {sizes: [S, M]}
+                          ];
+                          map<string, .google.type.Money> unit_prices = 5 [(confluent.field_meta) = \
+                        {params: [{key: "a", value: "2"}, {key: "b", value: "1"}], tags: ["PII", "x"]}];
+                          oneof payment {
+                            option (shop.needed) = true;
+                            uint64 card = 6 [default = 18446744073709551615];
+                            .shop.Size size = 7;
+                          }
+                          repeated group Line = 9 {
+                            required int32 count = 1;
+                          }
+
+                        extend .shop.Order {
+                          optional .shop.Size usual = 100 [default = S];
+                        }
+                          extensions 100 to max;
+                        }
+
+                        enum Size {
+                          reserved 5 to max;
+                          option allow_alias = true;
+                          M = 1;
+                          S = -1;
+                          SMALL = -1 [deprecated = true];
+                        }
+
+                        extend .google.protobuf.FieldOptions {
+                          optional .shop.Bounds bounds = 50000;
+                        }
+
+                        extend .google.protobuf.OneofOptions {
+                          optional bool needed = 50000;
+                        }
+
+                        service Orders {
+                          rpc Watch (.shop.Order) returns (stream .shop.Order) {
+                            option deprecated = true;
+                          };
+                        }
+                        """);
     }
 
     @Test
