@@ -55,6 +55,15 @@ start() { # Starts a node and sets $node to its pid.
 [[ $(wc -l < "$CALLS") -eq 1 && $(archives) -eq 0 ]] || fail "a client command created an archive"
 echo "ok: a client command starts immediately"
 
+on_terminal() { # Runs a command in a shell with job control (-m) or without (+m), and prints the call of java.
+  SHELL=$BASH script -qec "set $1; '$braid' version; true" /dev/null < /dev/null > /dev/null
+  tail -n 1 "$CALLS"
+}
+[[ $(on_terminal +m) == *terminals=012*braid.script=true* ]] || fail "a script on a terminal was not detected"
+typed=$(on_terminal -m)
+[[ $typed == *terminals=012* && $typed != *braid.script* ]] || fail "a typed command was treated as a script"
+echo "ok: only typed commands ask for confirmation"
+
 for tool in perf chaos simulate; do
   if "$braid" "$tool" 2> "$work/err"; then fail "braid $tool succeeded without its jar"; fi
   grep -q 'braid-tools-1.tar.gz' "$work/err" || fail "braid $tool did not name the tools archive"

@@ -50,7 +50,7 @@ output=$(BRAID_JVM_OPTS=-Xmx48m "$braid" consume million --from-beginning --exit
 [ "$output" = found ] || { echo "FAIL consume million: $output"; exit 1; }
 "$braid" topics describe million --bootstrap "$boot" 2>"$work/err" | head -n 1 > /dev/null
 [ ! -s "$work/err" ] || { cat "$work/err"; echo "FAIL a command printed an error when its output pipe was closed"; exit 1; }
-"$braid" topics delete million --yes --bootstrap "$boot" # some clients request the metadata of all topics
+"$braid" topics delete million --bootstrap "$boot" # some clients request the metadata of all topics
 echo "ok: a million partitions, described and consumed in 48 MB"
 kill -9 "$pid"
 wait "$pid" 2>/dev/null || true

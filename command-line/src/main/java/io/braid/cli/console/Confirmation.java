@@ -8,6 +8,9 @@ import picocli.CommandLine.Option;
 
 /** Asks a user at a terminal to confirm a change that deletes or replays records; a picocli mixin. */
 public final class Confirmation {
+    /** The system property that {@code bin/braid} sets if a script runs it on a terminal. */
+    static final String SCRIPT = "braid.script";
+
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
@@ -17,9 +20,13 @@ public final class Confirmation {
         return given;
     }
 
-    /** Returns false in scripts, which redirect a stream and could not see or answer the question. */
+    /** Returns false in scripts, and if a redirected stream would hide the question or the response. */
     public boolean isNeeded() {
-        return !given && Progress.isTerminal(0) && Progress.isTerminal(1) && Progress.isTerminal(2);
+        return !given
+                && !Boolean.getBoolean(SCRIPT)
+                && Progress.isTerminal(0)
+                && Progress.isTerminal(1)
+                && Progress.isTerminal(2);
     }
 
     /** Estimates a change only if there is a user to ask, and asks only if the change is destructive. */

@@ -31,7 +31,7 @@ class ConfirmationTest {
         script("topics create shop.eu.kept -c retention.ms=-1");
         script("topics create wide -p 2000");
         script("topics create empty");
-        script("topics create view --view-of shop.");
+        script("topics create view --view-of shop.eu.kept");
         load("shop.eu.orders", 2);
         load("shop.eu.kept", 1);
         load("wide", 2000);
@@ -59,6 +59,7 @@ class ConfirmationTest {
             return CommandLineRun.withInput(input, (command + " --bootstrap " + node.bootstrap()).split(" "));
         } finally {
             System.clearProperty(Progress.TERMINALS);
+            System.clearProperty(Confirmation.SCRIPT);
         }
     }
 
@@ -125,6 +126,8 @@ class ConfirmationTest {
         assertThat(run("012", "", "topics trim trimmed --before 2 --yes").out()).contains("from=1 to=2");
         assertThat(run("02", "", "topics trim trimmed --before 3").out()).contains("from=2 to=3");
         assertThat(run("12", "", "topics trim trimmed --before 4").out()).contains("from=3 to=4");
+        System.setProperty(Confirmation.SCRIPT, "true");
+        assertThat(run("012", "", "topics trim trimmed --before 5").out()).contains("from=4 to=5");
     }
 
     @Test
