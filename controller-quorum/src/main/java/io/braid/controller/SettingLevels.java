@@ -25,6 +25,9 @@ final class SettingLevels {
         if (key.equals(RetentionPause.TOPIC_KEY)) {
             return MetadataVersion.BACKUP_HOLDS;
         }
+        if (key.startsWith("key.schema.") || key.startsWith("value.schema.")) {
+            return MetadataVersion.SCHEMAS;
+        }
         if (TIERING.contains(key) && Boolean.parseBoolean(value.trim())) {
             return MetadataVersion.ARCHIVE;
         }

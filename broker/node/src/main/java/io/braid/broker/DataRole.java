@@ -14,6 +14,7 @@ import io.braid.broker.offset.OffsetForLeaderEpochHandler;
 import io.braid.broker.offset.PartitionLookup;
 import io.braid.broker.produce.ConfiguredTopicRules;
 import io.braid.broker.produce.ProduceHandler;
+import io.braid.broker.produce.SchemaValidator;
 import io.braid.broker.quota.AlterClientQuotasHandler;
 import io.braid.broker.quota.DescribeClientQuotasHandler;
 import io.braid.broker.quota.QuotaAccounts;
@@ -58,6 +59,11 @@ final class DataRole implements Component {
                 node.shards(),
                 node.metadata(),
                 new ConfiguredTopicRules(node.topicSettings(), stored::writeBlock),
+                Optional.of(new SchemaValidator(
+                        node.schemas().parsed()::get,
+                        node.schemas()::catchUp,
+                        node.runtime()::wallMs,
+                        node.metrics().requests()::onSchemaRejection)),
                 node.authorizer(),
                 node.pools().checkers(),
                 node.metrics().traffic(),

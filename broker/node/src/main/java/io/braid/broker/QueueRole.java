@@ -51,7 +51,7 @@ final class QueueRole implements Component {
                 new DeadLetterPolicy(node.config(), metadata),
                 coordinators.producerIds(),
                 node.peers(),
-                data.produce().withoutAuthorization());
+                data.produce().forDeadLetters());
         QueueSettingsCache settings = new QueueSettingsCache(node.values());
         service = new QueueService(new QueueService.Node(
                 node.id(),

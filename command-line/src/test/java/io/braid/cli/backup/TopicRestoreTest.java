@@ -152,6 +152,17 @@ class TopicRestoreTest {
     }
 
     @Test
+    void restoreKeepsRecordsThatValidationWouldReject() throws Exception {
+        write("typed", 0, "no schema");
+        braid(node, "rules set typed value.schema.validation=id");
+        BackupSupport.create(node);
+
+        braid(node, "topics restore typed --to typed-copy");
+
+        assertThat(read(node, "typed-copy", 0).values()).containsExactly("no schema");
+    }
+
+    @Test
     void laterDeletionDoesNotHideAnEarlierOne() throws Exception {
         write("d.first", 0, "a");
         write("d.second", 0, "b");

@@ -22,11 +22,13 @@ final class BatchCheck {
 
     private BatchCheck() {}
 
-    /** Returns whether validation must decompress or recompress the batch, which may be too slow for an event loop. */
-    static boolean mustDecompress(ByteBuffer records, BatchRules rules) {
+    /** Returns whether validation must decompress, recompress or parse the records, which may be too slow for an event loop. */
+    static boolean mayBeSlow(ByteBuffer records, BatchRules rules) {
         return records != null
                 && records.remaining() >= BatchHeader.SIZE
-                && (BatchHeader.compression(records, records.position()) != 0 || rules.codec() != null);
+                && (BatchHeader.compression(records, records.position()) != 0
+                        || rules.codec() != null
+                        || rules.validatesPayloads());
     }
 
     /**
@@ -43,36 +45,36 @@ final class BatchCheck {
         int at = records.position();
         Optional<RecordScan> buffered = BatchHeader.compression(records, at) == 0
                 ? Optional.empty()
-                : RecordScan.inBuffer(records, rules.maxRecordBytes(), Integer.MAX_VALUE);
+                : RecordScan.inBuffer(records, rules, nowMs, Integer.MAX_VALUE);
         RecordScan scan;
         try {
-            scan = buffered.isPresent()
-                    ? buffered.get()
-                    : RecordScan.of(records, at, records.remaining(), rules.maxRecordBytes());
+            scan = buffered.isPresent() ? buffered.get() : RecordScan.of(records, rules, nowMs);
         } catch (InvalidRecordException e) {
+            if (rules.schemas() != null) {
+                rules.schemas().reset();
+            }
             return CheckedBatch.rejected(Errors.INVALID_RECORD, e.getMessage());
         }
         return RecordRules.apply(records, scan, rules, nowMs);
     }
 
     /**
-     * Like {@link #check} on an event loop, for a small batch for which {@link #mustDecompress} is true.
+     * Like {@link #check} on an event loop, for a small batch for which {@link #mayBeSlow} is true.
      *
      * @return empty, with the batch unchanged, if it needs {@link #check} on another thread
      */
     static Optional<CheckedBatch> checkQuickly(ByteBuffer records, BatchRules rules, long nowMs) {
         int codec = BatchHeader.compression(records, records.position());
-        if (rules.codec() != null && rules.codec().id != codec) {
+        if (rules.validatesPayloads() || (rules.codec() != null && rules.codec().id != codec)) {
             return Optional.empty();
         }
         if (codec == 0) {
             return Optional.of(check(records, rules, nowMs));
         }
         int maxBytes = (int) Math.min(MAX_QUICK_BYTES, MAX_QUICK_EXPANSION * records.remaining());
-        return checkWithoutRecords(records, rules)
-                .or(() -> RecordScan.inBuffer(records, rules.maxRecordBytes(), maxBytes)
-                        .filter(scan -> RecordRules.isAllowed(scan, rules, nowMs))
-                        .map(scan -> RecordRules.apply(records, scan, rules, nowMs)));
+        return checkWithoutRecords(records, rules).or(() -> RecordScan.inBuffer(records, rules, nowMs, maxBytes)
+                .filter(scan -> RecordRules.isAllowed(scan, rules, nowMs))
+                .map(scan -> RecordRules.apply(records, scan, rules, nowMs)));
     }
 
     private static Optional<CheckedBatch> checkWithoutRecords(ByteBuffer records, BatchRules rules) {

@@ -3,7 +3,7 @@ package io.braid.broker.produce;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
- * A topic's rules for produced batches. Immutable.
+ * A topic's rules for produced batches. Immutable, except for {@code schemas}.
  *
  * @param maxBatchBytes the maximum size of a stored batch (max.message.bytes)
  * @param logAppendTime whether the broker sets the timestamps
@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * @param codec the codec of stored batches, or null to keep the producer's
  * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
  *     (max.decompressed.message.bytes)
+ * @param schemas null, except in the copy for one request to a topic with schema validation
  */
 public record BatchRules(
         int maxBatchBytes,
@@ -21,7 +22,8 @@ public record BatchRules(
         long timestampAfterMaxMs,
         boolean keysRequired,
         CompressionType codec,
-        int maxRecordBytes) {
+        int maxRecordBytes,
+        SchemaCheck schemas) {
 
     /** The maximum decompressed size of a batch. This protects consumers; the broker only streams the records. */
     public static final long MAX_DECOMPRESSED_BYTES = 512L << 20;
@@ -41,6 +43,23 @@ public record BatchRules(
                 timestampAfterMaxMs,
                 keysRequired,
                 codec,
-                Integer.MAX_VALUE);
+                Integer.MAX_VALUE,
+                null);
+    }
+
+    BatchRules with(SchemaCheck check) {
+        return new BatchRules(
+                maxBatchBytes,
+                logAppendTime,
+                timestampBeforeMaxMs,
+                timestampAfterMaxMs,
+                keysRequired,
+                codec,
+                maxRecordBytes,
+                check);
+    }
+
+    boolean validatesPayloads() {
+        return schemas != null && schemas.readsPayloads();
     }
 }

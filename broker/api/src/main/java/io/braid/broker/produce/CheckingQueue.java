@@ -1,6 +1,7 @@
 package io.braid.broker.produce;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ final class CheckingQueue {
     private final Executor pool;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>();
     private boolean busy;
+    private boolean paused;
 
     private record Job(BooleanSupplier quick, Runnable check, Runnable then, Consumer<RuntimeException> failed) {}
 
@@ -45,6 +47,21 @@ final class CheckingQueue {
         }
     }
 
+    /**
+     * Checks the current request again once {@code ready} completes, while all later requests wait. Call this only while
+     * the queue is idle, or from that request's {@code then}.
+     */
+    void checkAgain(CompletableFuture<?> ready, Runnable check, Runnable then, Consumer<RuntimeException> failed) {
+        busy = true;
+        paused = true;
+        var unused = ready.whenCompleteAsync(
+                (result, failure) -> {
+                    paused = false;
+                    startOnPool(new Job(() -> false, check, then, failed));
+                },
+                eventLoop);
+    }
+
     private void startOnPool(Job job) {
         try {
             pool.execute(() -> {
@@ -59,14 +76,15 @@ final class CheckingQueue {
     /** Stays busy until no request waits, because a response can make the connection read the next request. */
     private void onChecked(Job job, RuntimeException cause) {
         finish(job, cause);
-        for (Job next = waiting.poll(); next != null; next = waiting.poll()) {
+        while (!paused && !waiting.isEmpty()) {
+            Job next = waiting.remove();
             if (!next.quick().getAsBoolean()) {
                 startOnPool(next);
                 return;
             }
             finish(next, failureOf(next.check()));
         }
-        busy = false;
+        busy = paused;
     }
 
     /** Returns null if the check succeeds. */

@@ -1,5 +1,6 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.config.RecordPart;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -10,6 +11,8 @@ final class CompressedRecords {
     private static final int WINDOW_BYTES = 8192;
     /** An upper bound on the size of the varints before a key or value. */
     private static final int MAX_VARINTS_BYTES = 32;
+
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     /** Direct, like request frames, because code that handles both direct and heap buffers runs three times slower. */
     private static final ThreadLocal<ByteBuffer> WINDOWS =
@@ -27,7 +30,7 @@ final class CompressedRecords {
     }
 
     /** @throws InvalidRecordException if there are not exactly {@code count} records, or they are too large */
-    void readInto(RecordScan scan, int count) throws IOException {
+    void readInto(RecordScan scan, int count, SchemaCheck schemas) throws IOException {
         for (int i = 0; i < count; i++) {
             int length = readVarint();
             if (length < 0) {
@@ -39,10 +42,10 @@ final class CompressedRecords {
             }
             if (has(length)) {
                 int from = window.position();
-                scan.add(window, from, from + length, i);
+                scan.add(window, from, from + length, i, schemas);
                 window.position(from + length);
             } else {
-                readLarge(scan, length, i);
+                readLarge(scan, length, i, schemas);
             }
         }
         if (has(1)) {
@@ -51,39 +54,59 @@ final class CompressedRecords {
     }
 
     /** Reads a record that is larger than the window, field by field. */
-    private void readLarge(RecordScan scan, int length, int index) throws IOException {
+    private void readLarge(RecordScan scan, int length, int index, SchemaCheck schemas) throws IOException {
         long end = offset() + length;
         has(MAX_VARINTS_BYTES);
         window.position(scan.addNumbers(window, window.position(), index));
-        scan.addKey(skip(end));
-        skip(end);
-        int headers = readVarint();
-        RecordScan.checkHeaders(headers);
-        for (int i = 0; i < headers; i++) {
-            RecordScan.checkHeaderKey(skip(end));
-            skip(end);
-        }
+        int keyLength = readVarint();
+        ByteBuffer key = readField(keyLength, end, schemas == null ? 0 : schemas.bytesNeeded(RecordPart.KEY));
+        scan.addKey(keyLength >= 0);
+        int valueLength = readVarint();
+        ByteBuffer value = readField(valueLength, end, schemas == null ? 0 : schemas.bytesNeeded(RecordPart.VALUE));
+        readHeaders(end, index, schemas);
         if (offset() != end) {
             throw new InvalidRecordException("the length of record " + index + " does not match its fields");
         }
+        if (schemas != null) {
+            schemas.onRecord(index, key, 0, keyLength, value, 0, valueLength);
+        }
     }
 
-    /** Skips a key or value, and returns false if it is null. */
-    private boolean skip(long end) throws IOException {
-        int length = readVarint();
+    private void readHeaders(long end, int index, SchemaCheck schemas) throws IOException {
+        int keptBytes = schemas == null ? 0 : PartCheck.MAX_HEADER_BYTES;
+        int headers = readVarint();
+        RecordScan.checkHeaders(headers);
+        for (int i = 0; i < headers; i++) {
+            int nameLength = readVarint();
+            ByteBuffer name = readField(nameLength, end, keptBytes);
+            RecordScan.checkHeaderKey(nameLength >= 0);
+            int valueLength = readVarint();
+            ByteBuffer value = readField(valueLength, end, keptBytes);
+            if (schemas != null) {
+                schemas.onHeader(index, name, 0, nameLength, value, 0, valueLength);
+            }
+        }
+    }
+
+    /** Moves past a key or value, and returns a copy of up to {@code keptBytes} of its first bytes. */
+    private ByteBuffer readField(int length, long end, int keptBytes) throws IOException {
         if (length > end - offset()) {
             throw new InvalidRecordException("a key or value of " + length + " bytes exceeds its record");
         }
-        int left = Math.max(0, length);
-        while (left > window.remaining()) {
-            left -= window.remaining();
-            window.position(window.limit());
+        int size = Math.min(length, keptBytes);
+        ByteBuffer kept = size > 0 ? ByteBuffer.allocate(size) : NOTHING;
+        for (int done = 0; done < length; ) {
             if (!has(1)) {
                 throw new InvalidRecordException("the records are truncated");
             }
+            int piece = Math.min(length - done, window.remaining());
+            if (done < size) {
+                kept.put(done, window, window.position(), Math.min(piece, size - done));
+            }
+            window.position(window.position() + piece);
+            done += piece;
         }
-        window.position(window.position() + left);
-        return length >= 0;
+        return kept;
     }
 
     private int readVarint() throws IOException {

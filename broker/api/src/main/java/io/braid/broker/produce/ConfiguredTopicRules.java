@@ -1,5 +1,6 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.config.SchemaValidation;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Derives topic rules from topic configs. Thread-safe. */
@@ -69,8 +71,12 @@ public final class ConfiguredTopicRules implements TopicRules {
                         s.timestampAfterMaxMs(),
                         s.compact(),
                         codec(s.compressionType()),
-                        s.maxDecompressedMessageBytes()),
-                s.minInsyncReplicas());
+                        s.maxDecompressedMessageBytes(),
+                        null),
+                s.minInsyncReplicas(),
+                Stream.of(s.keySchema(), s.valueSchema())
+                        .filter(part -> part.validation() != SchemaValidation.NONE)
+                        .toList());
     }
 
     /** Returns the codec, or null to keep the producer's. */

@@ -4,6 +4,7 @@ import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
+import io.braid.image.SchemaTable;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.records.BatchHeader;
@@ -24,6 +25,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * <p>Owned by the event loop until the append is submitted to a shard, and again once the request is complete.
  */
 final class PartitionProduce extends ResolvedPartition {
+    /** The estimated heap usage of a rejected record's entry in the response, including a short message. */
+    static final long BAD_RECORD_BYTES = 256;
+
+    private static final int SHORT_MESSAGE_CHARS = 192;
 
     private final ByteBuffer records;
     private final int sizeBytes;
@@ -102,18 +107,34 @@ final class PartitionProduce extends ResolvedPartition {
         return take;
     }
 
+    /** Returns whether the batch was rejected by schemas that may be outdated. */
+    boolean needsLatestSchemas() {
+        return error != Errors.NONE && SchemaCheck.STALE.equals(checked);
+    }
+
+    /** Makes the next {@link #check} repeat the validation of a batch that {@link #needsLatestSchemas}. */
+    void onCaughtUp(SchemaTable latest) {
+        if (needsLatestSchemas()) {
+            settings.batch().schemas().onCaughtUp(latest);
+            checked = null;
+            error = Errors.NONE;
+        }
+    }
+
+    /** Rejects a batch that has not been submitted, even if it has passed its own validation. */
     void reject(Errors reason, String text) {
+        append = null;
         error = reason;
         message = text;
     }
 
-    boolean mustDecompress() {
-        return error == Errors.NONE && BatchCheck.mustDecompress(records, settings.batch());
+    boolean mayBeSlow() {
+        return error == Errors.NONE && BatchCheck.mayBeSlow(records, settings.batch());
     }
 
-    /** Tries to do the decompression that {@link #check} needs on the event loop, and returns whether none is left. */
-    boolean decompressQuickly(long nowMs) {
-        if (!mustDecompress()) {
+    /** Tries to do the slow work that {@link #check} needs on the event loop, and returns whether none is left. */
+    boolean checkQuickly(long nowMs) {
+        if (!mayBeSlow()) {
             return true;
         }
         checked = BatchCheck.checkQuickly(records, settings.batch(), nowMs).orElse(null);
@@ -206,8 +227,25 @@ final class PartitionProduce extends ResolvedPartition {
         return badRecords;
     }
 
+    /** Returns the estimated heap usage of {@link #badRecords} in the response. */
+    long badRecordBytes() {
+        long bytes = 0;
+        for (int i = 0; i < badRecords.size(); i++) {
+            String text = badRecords.get(i).message();
+            bytes += BAD_RECORD_BYTES + (text == null ? 0 : Math.max(0, text.length() - SHORT_MESSAGE_CHARS));
+        }
+        return bytes;
+    }
+
+    /** Reduces {@link #badRecordBytes} to {@link #BAD_RECORD_BYTES}. */
     void keepFirstBadRecord() {
-        badRecords = List.of(badRecords.get(0));
+        CheckedBatch.BadRecord first = badRecords.get(0);
+        if (message.length() > SHORT_MESSAGE_CHARS) {
+            message = message.substring(0, SHORT_MESSAGE_CHARS);
+            first = new CheckedBatch.BadRecord(first.index(), message);
+        }
+        badRecords = List.of(first);
+        checked = null;
     }
 
     Errors error() {

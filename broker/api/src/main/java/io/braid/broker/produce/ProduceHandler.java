@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,9 +59,6 @@ public final class ProduceHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_HINTS = 10;
     private static final short ACKS_ALL = -1;
 
-    /** The estimated heap usage of a rejected record's entry in the response, including its message. */
-    private static final long BAD_RECORD_BYTES = 256;
-
     /** The largest request that the event loop decompresses itself. */
     private static final int MAX_QUICK_REQUEST_BYTES = 64 << 10;
 
@@ -74,6 +72,7 @@ public final class ProduceHandler implements ApiHandler {
     private final MetadataSource metadata;
     private final Supplier<ClusterImage> image;
     private final TopicRules rules;
+    private final Optional<SchemaValidator> schemas;
     private final Authorizer authorizer;
     private final Executor checkers;
     private final TrafficListener traffic;
@@ -81,13 +80,15 @@ public final class ProduceHandler implements ApiHandler {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
-     * @param checkers a bounded pool for validation that must decompress batches
+     * @param schemas empty to skip schema validation
+     * @param checkers a bounded pool for validation that must decompress batches or parse payloads
      */
     public ProduceHandler(
             int brokerId,
             Shards shards,
             MetadataSource metadata,
             TopicRules rules,
+            Optional<SchemaValidator> schemas,
             Authorizer authorizer,
             Executor checkers,
             TrafficListener traffic,
@@ -98,15 +99,24 @@ public final class ProduceHandler implements ApiHandler {
         this.metadata = metadata;
         this.image = metadata::image;
         this.rules = rules;
+        this.schemas = schemas;
         this.authorizer = authorizer;
         this.checkers = checkers;
         this.traffic = traffic;
     }
 
-    /** Returns a handler for the broker's own writes, to which ACLs do not apply. */
-    public ProduceHandler withoutAuthorization() {
+    /** Returns a handler for dead letters, to which neither ACLs nor schemas apply. A rejection would block their queue. */
+    public ProduceHandler forDeadLetters() {
         return new ProduceHandler(
-                brokerId, shards, metadata, rules, Authorizer.ALLOW_ALL, checkers, traffic, responses);
+                brokerId,
+                shards,
+                metadata,
+                rules,
+                Optional.empty(),
+                Authorizer.ALLOW_ALL,
+                checkers,
+                traffic,
+                responses);
     }
 
     /** Returns the number of requests that wait for a shard. Callable from any thread. */
@@ -127,7 +137,7 @@ public final class ProduceHandler implements ApiHandler {
     private void produce(RequestContext ctx, boolean mayWait) {
         ProduceRequestData request = (ProduceRequestData) ctx.body();
         List<TopicProduce> topics = new ArrayList<>(request.topicData().size());
-        boolean mustUnpack = false;
+        boolean mayBeSlow = false;
         boolean followsMove = false;
         Errors requestError = validate(ctx, request);
         ClusterImage now = image.get();
@@ -139,7 +149,7 @@ public final class ProduceHandler implements ApiHandler {
                     awaitSwitch(ctx, topic.id(), p.partition());
                     return;
                 }
-                mustUnpack |= p.mustDecompress();
+                mayBeSlow |= p.mayBeSlow();
                 followsMove |= p.followsMove();
             }
         }
@@ -150,38 +160,63 @@ public final class ProduceHandler implements ApiHandler {
         Optional<CheckingQueue> queue = ctx.connection().get(CheckingQueue.class);
         // A connection's first compressed request uses the pool, because it may have to load the codec's native
         // library.
-        boolean here =
-                queue.isEmpty() ? !mustUnpack : queue.get().idle() && (!mustUnpack || decompressQuickly(ctx, topics));
+        boolean here = queue.isEmpty() ? !mayBeSlow : queue.get().idle() && (!mayBeSlow || checkQuickly(ctx, topics));
         if (here) {
             check(ctx, topics, allAcks);
-            append(ctx, now, topics, allAcks);
+            onChecked(ctx, now, topics, allAcks);
             return;
         }
-        CheckingQueue checking = queue.orElseGet(() -> {
-            CheckingQueue created = new CheckingQueue(ctx.connection().eventLoop(), checkers);
-            ctx.connection().put(created);
-            return created;
-        });
-        BooleanSupplier quickly = () -> decompressQuickly(ctx, topics);
-        checking.check(
-                quickly,
-                () -> check(ctx, topics, allAcks),
-                ctx.confined(() -> append(ctx, now, topics, allAcks)),
-                e -> {
-                    LOG.error("event=produce_check_failed {}", ctx.connection(), e);
-                    topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
-                    respond(ctx, topics);
-                });
+        BooleanSupplier quickly = () -> checkQuickly(ctx, topics);
+        checkingQueue(ctx)
+                .check(
+                        quickly,
+                        () -> check(ctx, topics, allAcks),
+                        ctx.confined(() -> onChecked(ctx, now, topics, allAcks)),
+                        e -> onCheckFailed(ctx, topics, e));
     }
 
-    private boolean decompressQuickly(RequestContext ctx, List<TopicProduce> topics) {
+    private CheckingQueue checkingQueue(RequestContext ctx) {
+        CheckingQueue queue = ctx.connection().get(CheckingQueue.class).orElse(null);
+        if (queue == null) {
+            queue = new CheckingQueue(ctx.connection().eventLoop(), checkers);
+            ctx.connection().put(queue);
+        }
+        return queue;
+    }
+
+    private void onCheckFailed(RequestContext ctx, List<TopicProduce> topics, RuntimeException cause) {
+        LOG.error("event=produce_check_failed {}", ctx.connection(), cause);
+        topics.forEach(t -> t.partitions().forEach(p -> p.reject(Errors.UNKNOWN_SERVER_ERROR, null)));
+        respond(ctx, topics);
+    }
+
+    /** Appends the batches, unless the producer may have registered a schema through a broker that is ahead of this one. */
+    private void onChecked(RequestContext ctx, ClusterImage validated, List<TopicProduce> topics, boolean allAcks) {
+        if (!anyPartition(topics, PartitionProduce::needsLatestSchemas)) {
+            append(ctx, validated, topics, allAcks);
+            return;
+        }
+        CompletableFuture<Void> caughtUp = shards.runtime()
+                .orTimeout(schemas.orElseThrow().catchUp().get().copy(), SchemaValidator.MAX_CATCH_UP_MS)
+                .thenAcceptAsync(
+                        latest -> topics.forEach(t -> t.partitions().forEach(p -> p.onCaughtUp(latest))),
+                        ctx.connection().eventLoop());
+        checkingQueue(ctx)
+                .checkAgain(
+                        caughtUp,
+                        () -> check(ctx, topics, allAcks),
+                        ctx.confined(() -> append(ctx, validated, topics, allAcks)),
+                        e -> onCheckFailed(ctx, topics, e));
+    }
+
+    private boolean checkQuickly(RequestContext ctx, List<TopicProduce> topics) {
         if (ctx.sizeBytes() > MAX_QUICK_REQUEST_BYTES) {
             return false;
         }
         long nowMs = shards.runtime().wallMs();
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
-                if (!p.decompressQuickly(nowMs)) {
+                if (!p.checkQuickly(nowMs)) {
                     return false;
                 }
             }
@@ -239,7 +274,7 @@ public final class ProduceHandler implements ApiHandler {
             message = rules.writeBlock(now, topic.get()).orElse(null);
             error = message == null ? Errors.NONE : Errors.POLICY_VIOLATION;
         }
-        TopicRules.Settings settings = error == Errors.NONE ? rules.of(now, topic.get()) : null;
+        TopicRules.Settings settings = error == Errors.NONE ? settingsOf(now, topic.get(), name) : null;
         Uuid id = topic.map(TopicImage::id).orElse(sent.topicId());
         List<PartitionProduce> partitions = new ArrayList<>(sent.partitionData().size());
         for (ProduceRequestData.PartitionProduceData data : sent.partitionData()) {
@@ -260,6 +295,15 @@ public final class ProduceHandler implements ApiHandler {
         return new TopicProduce(id, sent.name(), partitions);
     }
 
+    private TopicRules.Settings settingsOf(ClusterImage now, TopicImage topic, String name) {
+        TopicRules.Settings shared = rules.of(now, topic);
+        if (shared.validated().isEmpty() || schemas.isEmpty()) {
+            return shared;
+        }
+        SchemaCheck check = new SchemaCheck(schemas.get(), now.schemas(), name, shared);
+        return new TopicRules.Settings(shared.batch().with(check), shared.minInSyncReplicas(), shared.validated());
+    }
+
     private void check(RequestContext ctx, List<TopicProduce> topics, boolean allAcks) {
         long nowMs = shards.runtime().wallMs();
         boolean zstd = ctx.apiVersion() >= FIRST_VERSION_WITH_ZSTD;
@@ -268,8 +312,9 @@ public final class ProduceHandler implements ApiHandler {
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
                 p.check(allAcks, zstd, transactionalId, announced, nowMs);
-                int badRecords = p.badRecords().size();
-                if (badRecords > 1 && !ResponseMemory.attach(ctx, responses).tryCharge(badRecords * BAD_RECORD_BYTES)) {
+                long bytes = p.badRecordBytes();
+                if (bytes > PartitionProduce.BAD_RECORD_BYTES
+                        && !ResponseMemory.attach(ctx, responses).tryCharge(bytes)) {
                     p.keepFirstBadRecord();
                 }
             }
@@ -399,7 +444,7 @@ public final class ProduceHandler implements ApiHandler {
 
     private void respond(RequestContext ctx, List<TopicProduce> topics) {
         count(topics);
-        if (isCutOff(topics)) {
+        if (anyPartition(topics, p -> p.error() == Errors.NETWORK_EXCEPTION)) {
             // Given an error response, clients would ask this isolated broker for the new leader, which it does not
             // know.
             ctx.close("this broker is cut off from the cluster");
@@ -429,10 +474,11 @@ public final class ProduceHandler implements ApiHandler {
         ctx.reply(response);
     }
 
-    private static boolean isCutOff(List<TopicProduce> topics) {
-        for (TopicProduce topic : topics) {
-            for (PartitionProduce p : topic.partitions()) {
-                if (p.error() == Errors.NETWORK_EXCEPTION) {
+    private static boolean anyPartition(List<TopicProduce> topics, Predicate<PartitionProduce> test) {
+        for (int t = 0; t < topics.size(); t++) {
+            List<PartitionProduce> partitions = topics.get(t).partitions();
+            for (int i = 0; i < partitions.size(); i++) {
+                if (test.test(partitions.get(i))) {
                     return true;
                 }
             }

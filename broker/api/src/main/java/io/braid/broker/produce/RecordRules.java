@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
@@ -21,6 +22,11 @@ final class RecordRules {
 
     /** Returns the batch to store, or the rejection. The framing, CRC and records must already be valid. */
     static CheckedBatch apply(ByteBuffer batch, RecordScan records, BatchRules rules, long nowMs) {
+        Optional<CheckedBatch> invalid =
+                rules.schemas() == null ? Optional.empty() : rules.schemas().finish();
+        if (invalid.isPresent()) {
+            return invalid.get();
+        }
         if (!isAllowed(records, rules, nowMs)) {
             return reject(batch, rules, nowMs);
         }

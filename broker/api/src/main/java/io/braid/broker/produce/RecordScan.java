@@ -21,7 +21,8 @@ import org.xerial.snappy.SnappyError;
  * keys and values: length varint (negative: null), bytes
  * </pre>
  *
- * <p>Used for one batch, by one thread.
+ * <p>The scan also passes each record to the topic's {@link SchemaCheck}, unless that is null. It is a parameter instead of a
+ * field, so that other topics allocate nothing for it. Used for one batch, by one thread.
  */
 final class RecordScan {
     /** The timestamp of a record that has none. */
@@ -38,22 +39,23 @@ final class RecordScan {
     }
 
     /**
-     * Scans the records of a batch whose header is valid.
+     * Scans the records of a batch between position and limit, whose header is valid.
      *
-     * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
      * @throws InvalidRecordException if the records are malformed or do not match the header
      */
-    static RecordScan of(ByteBuffer batch, int at, int sizeInBytes, int maxRecordBytes) {
+    static RecordScan of(ByteBuffer batch, BatchRules rules, long nowMs) {
+        startSchemaCheck(batch, rules, nowMs);
+        int at = batch.position();
         RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         int count = BatchHeader.count(batch, at);
         int from = at + BatchHeader.SIZE;
-        int end = at + sizeInBytes;
+        int end = batch.limit();
         try {
             if (codec == CompressionType.NONE) {
-                scan.readUncompressed(batch, from, end, count, Integer.MAX_VALUE);
+                scan.readUncompressed(batch, from, end, count, Integer.MAX_VALUE, rules.schemas());
             } else {
-                scan.readCompressed(batch.duplicate().limit(end).position(from), codec, count, maxRecordBytes);
+                scan.readCompressed(batch.duplicate().limit(end).position(from), codec, count, rules);
             }
         } catch (IndexOutOfBoundsException e) {
             throw new InvalidRecordException("the records are truncated", e);
@@ -70,16 +72,24 @@ final class RecordScan {
      * @param maxBytes the decompressed size at which to give up
      * @return empty if the batch is invalid or needs {@link #of} for another reason
      */
-    static Optional<RecordScan> inBuffer(ByteBuffer batch, int maxRecordBytes, int maxBytes) {
+    static Optional<RecordScan> inBuffer(ByteBuffer batch, BatchRules rules, long nowMs, int maxBytes) {
+        startSchemaCheck(batch, rules, nowMs);
         int at = batch.position();
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         ByteBuffer data = batch.duplicate().position(at + BatchHeader.SIZE);
         Optional<RecordScan> scanned = BatchDecompressor.read(codec, data, maxBytes, records -> {
             RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
-            scan.readUncompressed(records, 0, records.limit(), BatchHeader.count(batch, at), maxRecordBytes);
+            scan.readUncompressed(
+                    records, 0, records.limit(), BatchHeader.count(batch, at), rules.maxRecordBytes(), rules.schemas());
             return scan;
         });
         return scanned.filter(scan -> scan.offsetsInOrder);
+    }
+
+    private static void startSchemaCheck(ByteBuffer batch, BatchRules rules, long nowMs) {
+        if (rules.schemas() != null) {
+            rules.schemas().start(batch, nowMs);
+        }
     }
 
     /** Returns the largest timestamp, or {@link #NO_TIMESTAMP} if no record has one. */
@@ -96,7 +106,8 @@ final class RecordScan {
         return allKeyed;
     }
 
-    private void readUncompressed(ByteBuffer records, int from, int end, int count, int maxRecordBytes) {
+    private void readUncompressed(
+            ByteBuffer records, int from, int end, int count, int maxRecordBytes, SchemaCheck schemas) {
         int at = from;
         for (int i = 0; i < count; i++) {
             int length = records.get(at);
@@ -112,17 +123,17 @@ final class RecordScan {
                         + (end - body) + " bytes remaining");
             }
             at = body + length;
-            add(records, body, at, i);
+            add(records, body, at, i, schemas);
         }
         if (at != end) {
             throw new InvalidRecordException("there are " + (end - at) + " bytes after the last record");
         }
     }
 
-    private void readCompressed(ByteBuffer payload, CompressionType codec, int count, int maxRecordBytes) {
+    private void readCompressed(ByteBuffer payload, CompressionType codec, int count, BatchRules rules) {
         try (InputStream decompressed =
                 Decompression.open(codec, payload, Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
-            new CompressedRecords(decompressed, maxRecordBytes).readInto(this, count);
+            new CompressedRecords(decompressed, rules.maxRecordBytes()).readInto(this, count, rules.schemas());
         } catch (DecompressionLimitException e) {
             throw new InvalidRecordException(e.getMessage(), e);
         } catch (InvalidRecordException e) {
@@ -134,9 +145,9 @@ final class RecordScan {
     }
 
     /** Scans a record that is entirely in the buffer, from after its length field to {@code end}. */
-    void add(ByteBuffer in, int from, int end, int index) {
-        if (!addPlain(in, from, end, index)) {
-            addAny(in, from, end, index);
+    void add(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
+        if (!addPlain(in, from, end, index, schemas)) {
+            addAny(in, from, end, index, schemas);
         }
     }
 
@@ -144,7 +155,7 @@ final class RecordScan {
      * A fast path for the common case: a record without headers whose varints have at most two bytes. Three times
      * faster than {@link #addAny}. Returns false, without side effects, for any other or invalid record.
      */
-    private boolean addPlain(ByteBuffer in, int from, int end, int index) {
+    private boolean addPlain(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
         int at = from + 1;
         int timestampDelta = in.get(at++);
         if (timestampDelta < 0) {
@@ -158,6 +169,7 @@ final class RecordScan {
         if (key < 0) {
             key = (key & 0x7f) | (in.get(at++) << 7);
         }
+        int keyAt = at;
         at += (key & 1) == 0 ? key >> 1 : 0;
         if ((timestampDelta | offsetDelta | key) < 0 || at >= end) {
             return false;
@@ -166,6 +178,7 @@ final class RecordScan {
         if (value < 0) {
             value = (value & 0x7f) | (in.get(at++) << 7);
         }
+        int valueAt = at;
         at += (value & 1) == 0 ? value >> 1 : 0;
         if (value < 0 || at != end - 1 || in.get(at) != 0) {
             return false;
@@ -173,16 +186,25 @@ final class RecordScan {
         addTimestamp(baseTimestamp + ((timestampDelta >>> 1) ^ -(timestampDelta & 1)));
         offsetsInOrder &= offsetDelta == index << 1;
         allKeyed &= isPresent(key);
+        if (schemas != null) {
+            schemas.onRecord(index, in, keyAt, (key >> 1) ^ -(key & 1), in, valueAt, (value >> 1) ^ -(value & 1));
+        }
         return true;
     }
 
-    private void addAny(ByteBuffer in, int from, int end, int index) {
+    private void addAny(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
         int key = addNumbers(in, from, index);
         addKey(isPresent(in.get(key)));
-        int headers = skip(in, skip(in, key, end), end);
-        int last = in.get(headers) == 0 ? headers + 1 : skipHeaders(in, headers, end);
+        int value = skip(in, key, end);
+        int headers = skip(in, value, end);
+        int last = in.get(headers) == 0 ? headers + 1 : skipHeaders(in, headers, end, index, schemas);
         if (last != end) {
             throw new InvalidRecordException("the length of record " + index + " does not match its fields");
+        }
+        if (schemas != null) {
+            int keyAt = endOfVarint(in, key);
+            int valueAt = endOfVarint(in, value);
+            schemas.onRecord(index, in, keyAt, varint(in, key, keyAt), in, valueAt, varint(in, value, valueAt));
         }
     }
 
@@ -212,13 +234,19 @@ final class RecordScan {
         allKeyed &= present;
     }
 
-    private static int skipHeaders(ByteBuffer in, int from, int end) {
+    private static int skipHeaders(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
         int at = endOfVarint(in, from);
         int headers = varint(in, from, at);
         checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
             checkHeaderKey(isPresent(in.get(at)));
-            at = skip(in, skip(in, at, end), end);
+            int value = skip(in, at, end);
+            if (schemas != null) {
+                int nameAt = endOfVarint(in, at);
+                int valueAt = endOfVarint(in, value);
+                schemas.onHeader(index, in, nameAt, value - nameAt, in, valueAt, varint(in, value, valueAt));
+            }
+            at = skip(in, value, end);
         }
         return at;
     }

@@ -1,14 +1,20 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.config.TopicSettings;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import java.util.List;
 import java.util.Optional;
 
 /** Provides each topic's rules for produced batches. Thread-safe; called by every produce, so it must be fast. */
 @FunctionalInterface
 public interface TopicRules {
-    /** The batch rules and the number of in-sync replicas that acks=all requires. */
-    record Settings(BatchRules batch, int minInSyncReplicas) {}
+    /** The batch rules, the number of in-sync replicas that acks=all requires, and the parts with schema validation. */
+    record Settings(BatchRules batch, int minInSyncReplicas, List<TopicSettings.Schema> validated) {
+        public Settings(BatchRules batch, int minInSyncReplicas) {
+            this(batch, minInSyncReplicas, List.of());
+        }
+    }
 
     Settings of(ClusterImage image, TopicImage topic);
 

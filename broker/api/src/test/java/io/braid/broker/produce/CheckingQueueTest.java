@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CheckingQueueTest {
@@ -70,6 +71,24 @@ class CheckingQueueTest {
         submit("second");
         runPool();
         assertThat(done).containsExactly("second", "third");
+    }
+
+    @Test
+    void laterRequestsWaitForARepeatedCheck() {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        Runnable again = () -> queue.checkAgain(ready, () -> {}, () -> done.add("first"), e -> done.add("failed"));
+        queue.check(() -> false, () -> {}, again, e -> done.add("failed"));
+        submit("second");
+        runPool();
+        submit("third");
+        runPool();
+        assertThat(done).isEmpty();
+
+        ready.completeExceptionally(new IllegalStateException("no controller"));
+        runPool();
+
+        assertThat(done).containsExactly("first", "second", "third");
+        assertThat(queue.idle()).isTrue();
     }
 
     private void submit(String name) {

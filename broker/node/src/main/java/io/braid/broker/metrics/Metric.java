@@ -30,6 +30,11 @@ enum Metric {
             "The number of partitions with an error code in Produce and Fetch responses.",
             "api",
             "error"),
+    SCHEMA_REJECTIONS(
+            "braid.schema.rejected.batches",
+            Kind.COUNTER,
+            "batches",
+            "The number of produced batches that schema validation rejected."),
 
     CONNECTIONS("braid.connections", Kind.GAUGE, "connections", "The number of open connections.", "listener"),
     HANDSHAKES_WAITING(

@@ -3,6 +3,7 @@ package io.braid.broker.metrics;
 import io.braid.protocol.Api;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
+import io.micrometer.core.instrument.Counter;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -21,11 +22,13 @@ public final class RequestMetrics implements NetworkListener {
     private static final int KEYS = 512;
 
     private final Meters meters;
+    private final Counter schemaRejections;
     private final AtomicReferenceArray<ApiMeters> byKey = new AtomicReferenceArray<>(KEYS);
     private final Map<String, ListenerMeters> byListener = new ConcurrentHashMap<>();
 
     RequestMetrics(Meters meters) {
         this.meters = meters;
+        schemaRejections = meters.counter(Metric.SCHEMA_REJECTIONS);
     }
 
     @Override
@@ -66,6 +69,11 @@ public final class RequestMetrics implements NetworkListener {
     public void requestCompleted(
             ConnectionState connection, Api api, short version, long responseBytes, long handlerNs, long totalNs) {
         of(api.key(), api.name()).onCompleted(responseBytes, handlerNs, totalNs);
+    }
+
+    /** Callable from any thread. */
+    public void onSchemaRejection() {
+        schemaRejections.increment();
     }
 
     /** Records an error code for one partition of a response. */

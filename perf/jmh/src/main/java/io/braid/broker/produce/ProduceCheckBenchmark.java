@@ -33,7 +33,7 @@ public class ProduceCheckBenchmark {
     public PartitionAppend check() {
         PartitionProduce partition = new PartitionProduce(sent, false);
         partition.routeTo(image, topic, settings);
-        if (!partition.mustDecompress()) {
+        if (!partition.mayBeSlow()) {
             partition.check(true, true, null, false, 1_700_000_000_000L);
         }
         return partition.append();

@@ -185,6 +185,7 @@ final class RecordWriting {
 
     private void settle(List<Written> batch, PartitionProduceResponse response) {
         Errors error = Errors.forCode(response.errorCode());
+        String culprit = firstInvalid(batch, response);
         for (int i = 0; i < batch.size(); i++) {
             Written one = batch.get(i);
             OptionalLong end = AppendCondition.endIn(response);
@@ -197,12 +198,22 @@ final class RecordWriting {
                 one.error = Optional.of(HttpError.of(
                         error,
                         "partition " + response.index() + " of " + topic.name() + ": "
-                                + (response.errorMessage() == null ? error.message() : response.errorMessage())));
+                                + (response.errorMessage() == null ? error.message() : response.errorMessage())
+                                + culprit));
                 continue;
             }
             one.offset = response.baseOffset() + i;
             one.timestampMs = response.logAppendTimeMs() < 0 ? one.timestampMs : response.logAppendTimeMs();
         }
+    }
+
+    /** Translates a position in the batch, because a request can be split into several batches. */
+    private String firstInvalid(List<Written> batch, PartitionProduceResponse response) {
+        return response.recordErrors().isEmpty() || batch.size() == records.size()
+                ? ""
+                : " (record "
+                        + records.indexOf(
+                                batch.get(response.recordErrors().get(0).batchIndex())) + " of the request)";
     }
 
     private HttpError endOffsetMismatch(int partition, long end) {
