@@ -13,7 +13,9 @@
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-producer</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-consumer</artifactId></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>
+    <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
+    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

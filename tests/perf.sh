@@ -125,6 +125,8 @@ check "pipeline-scenarios" 'x.get("good", True) and x[{"rebalance": "restartMaxM
 
 check "views" 'x["what"] in ("latency", "ratio") or x["records"] == 4000 and x["recordsPerS"] > 0 and x["cpuMicrosPerRecord"] > 0' \
   views --topics 2000 --records 2 --reps 1 --rate 100 --seconds 2 --heap 256m
+check "validation" 'x["cpuNanosPerRecord"] > 0 and (x["validation"] == "id" or x["libraryNanosPerRecord"] > 0)' \
+  validation --records 50000 --rounds 2 --heap 256m
 check "queue" 'x["good"] and x["recordsPerS"] > 0 and x["p99Ms"] > 0 and (x["ordering"] == "none" or x["throughputOfUnordered"] > 0)' \
   queue --workers 2 --rate 100 --seconds 1 --warm-up 0 --heap 256m
 check "queue-partitions" 'x["good"] and x["stateBytes"] > 0' \

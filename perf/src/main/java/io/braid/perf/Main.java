@@ -35,6 +35,7 @@ import io.braid.perf.scaling.FillCommand;
 import io.braid.perf.scaling.PartitionsCommand;
 import io.braid.perf.scaling.StabilityCommand;
 import io.braid.perf.transactions.TransactionLoadCommand;
+import io.braid.perf.validation.ValidationCommand;
 import io.braid.perf.view.ViewsCommand;
 import io.braid.protocol.text.ControlCharacters;
 import java.util.concurrent.ExecutionException;
@@ -81,6 +82,7 @@ import picocli.CommandLine.Command;
             RoutingCommand.class,
             StandbyCommand.class,
             ViewsCommand.class,
+            ValidationCommand.class,
             QueueCommand.class,
             QueueDelaysCommand.class,
             QueuePartitionsCommand.class,
