@@ -37,7 +37,12 @@ record Reading(String format, String schema, ByteBuffer payload, Callable<?> lib
     private record Field(String name, Object value, String avro, FieldDescriptorProto.Type protobuf, String json) {}
 
     private static final List<Field> FIELDS = List.of(
-            new Field("device", "0b6c1f52-7d0e-4a39-9c55-3f1e8a27d4b6", "string", FieldDescriptorProto.Type.TYPE_STRING, "string"),
+            new Field(
+                    "device",
+                    "0b6c1f52-7d0e-4a39-9c55-3f1e8a27d4b6",
+                    "string",
+                    FieldDescriptorProto.Type.TYPE_STRING,
+                    "string"),
             new Field("site", "rotterdam/hall-4/line-12", "string", FieldDescriptorProto.Type.TYPE_STRING, "string"),
             new Field("state", "running", "string", FieldDescriptorProto.Type.TYPE_STRING, "string"),
             new Field("time", 1_790_000_000_000L, "long", FieldDescriptorProto.Type.TYPE_INT64, "integer"),

@@ -34,8 +34,8 @@ final class SettingValues {
             Pattern.compile("log.(cleaner.backoff|flush.interval|roll).ms|segment.ms|balancer.*ms");
 
     /** These keys change the guarantees that the oracles assume. */
-    private static final Pattern GUARANTEES =
-            Pattern.compile(".*cleanup.policy|min.insync.replicas|empty.topic.retention.ms|default.replication.factor");
+    private static final Pattern GUARANTEES = Pattern.compile(
+            ".*cleanup.policy|.*schema.validation|min.insync.replicas|empty.topic.retention.ms|default.replication.factor");
 
     /** By feature: the keys whose values its own actions and oracles track. */
     private static final Map<String, String> OWNED = Map.of(

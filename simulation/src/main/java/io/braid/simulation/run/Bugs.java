@@ -6,6 +6,7 @@ import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
+import io.braid.simulation.records.SchemaWorkload;
 import io.braid.simulation.replication.ReplicationBugs;
 import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.views.ViewWorkload;
@@ -26,6 +27,7 @@ public final class Bugs {
         all.addAll(ArchiveBugs.ALL);
         all.addAll(TransactionBugs.ALL);
         all.addAll(ConditionWorkload.BUGS);
+        all.addAll(SchemaWorkload.BUGS);
         return all;
     }
 

@@ -15,6 +15,7 @@ import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
 import io.braid.simulation.records.ConditionWorkload;
 import io.braid.simulation.records.GatewayWorkload;
+import io.braid.simulation.records.SchemaWorkload;
 import io.braid.simulation.replication.ColdStateWorkload;
 import io.braid.simulation.replication.PlacementWorkload;
 import io.braid.simulation.replication.UncleanElections;
@@ -53,6 +54,7 @@ public enum Feature {
     CONDITIONS(ConditionWorkload::new),
     GATEWAYS(GatewayWorkload::new),
     OPERATORS(OperatorWorkload::new),
+    SCHEMAS(SchemaWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
