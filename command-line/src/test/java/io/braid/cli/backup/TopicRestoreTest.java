@@ -10,9 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.TestSchemaTable;
 import io.braid.cli.CommandLineRun;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
+import io.braid.image.SchemaReference;
+import io.braid.image.StoredSchema;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.scan.RangeSet;
@@ -102,6 +105,28 @@ class TopicRestoreTest {
         assertThat(read(node, "orders", 1)).isEqualTo(Map.of(1L, "new"));
         assertThat(braid(node, "backup list")).doesNotContain("restore-");
         assertThat(dir.resolve("data/restore-scratch")).isEmptyDirectory();
+    }
+
+    @Test
+    void deletedTopicReturnsWithItsPurgedSchemas() throws Exception {
+        TestSchemaTable registry = new TestSchemaTable(node);
+        StoredSchema unit = registry.register("units", "unit");
+        StoredSchema value = registry.register("typed-value", "value", new SchemaReference("u", "units", 1));
+        registry.register("typed-key", "old key");
+        write("typed", 0, "a");
+        BackupSupport.create(node);
+        braid(node, "topics delete typed");
+        List.of("typed-key", "typed-value", "units").forEach(registry::purge);
+        StoredSchema key = registry.register("typed-key", "new key");
+
+        failure("topics restore typed");
+
+        for (StoredSchema schema : List.of(unit, value, key)) {
+            assertThat(registry.table().byId(schema.id())).contains(schema);
+        }
+        assertThat(registry.table().subject("typed-value").orElseThrow().latest())
+                .isPresent();
+        assertThat(image().restores().all().toString()).contains("the subject typed-key was not restored");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatsRequest;
+import io.braid.controller.MetadataVersion;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.PageApis;
@@ -101,6 +102,14 @@ final class Routes {
         addPageRoutes();
         Routing feed = new BrokerRouting((map, request) -> ((FeedRequest) request).broker(), failure);
         FeedApis.CATALOG.apis().forEach(api -> routings.put(api.key(), feed));
+        // Below this level, the registry is empty, and other brokers may not know the request.
+        routings.put(
+                FeedApis.SCHEMAS,
+                new BrokerRouting(
+                        (map, request) -> map.image().metadataVersion() < MetadataVersion.SCHEMAS
+                                ? map.self()
+                                : ((FeedRequest) request).broker(),
+                        failure));
         routings.put(
                 OperatorApis.SHARD_STATS,
                 new BrokerRouting(

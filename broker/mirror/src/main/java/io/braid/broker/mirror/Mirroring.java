@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.component.Component;
+import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.TopicConfigs;
@@ -117,6 +118,7 @@ public final class Mirroring implements Component {
                         node.groups(),
                         node.peers(),
                         node.background(),
+                        MemoryKeys.schemaQuota(config.values(), ""),
                         (image, link) -> Drivers.driverOf(link, image)),
                 new TopicDiscovery(
                         node.id(),

@@ -66,6 +66,9 @@ final class VendorRequests {
                     "varint:broker_id strings:prefix varint:partition int64:version int64:version int64:version varint:partition"),
             Map.entry(FeedApis.TOPIC_CHANGES, "varint:broker_id strings:prefix int64:version string:after"),
             Map.entry(FeedApis.RULES, "varint:broker_id strings:prefix string:after"),
+            Map.entry(
+                    FeedApis.SCHEMAS,
+                    "varint:broker_id strings:prefix strings:topic string:after varint:partition int64:version boolean:texts"),
             Map.entry(PageApis.GROUPS, "string:prefix string:after strings:states_filter strings:types_filter"),
             Map.entry(ScanApis.RESUME_POINTS, "string:group_id string:member_id points:member_epoch"),
             Map.entry(PageApis.GROUP_MEMBERS, "string:group_id varint:from"),

@@ -19,6 +19,7 @@ import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import io.braid.broker.feed.ChangesRequest;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.RulesRequest;
+import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.ShardPartitionsRequest;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.group.streams.StreamsRequests;
@@ -822,6 +823,7 @@ final class AccessRows {
         }
         add(FeedApis.SHARD_PARTITIONS, names -> new ShardPartitionsRequest(), cluster(DESCRIBE), allTopics(DESCRIBE));
         add(FeedApis.TOPIC_CHANGES, names -> new TopicChangesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
+        add(FeedApis.SCHEMAS, names -> new SchemasRequest(), cluster(DESCRIBE), allTopics(DESCRIBE));
         add(FeedApis.RULES, names -> new RulesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
     }
 

@@ -6,6 +6,8 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.FeedResponse;
 import io.braid.broker.feed.RulesRequest;
+import io.braid.broker.feed.SchemasRequest;
+import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.mirror.source.SourceChanges.Change;
@@ -18,6 +20,7 @@ import io.braid.broker.mirror.sync.SourceOffset;
 import io.braid.broker.mirror.sync.SourceTopic;
 import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.broker.node.Limit.Kind;
+import io.braid.controller.SchemaCopy;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
@@ -282,6 +285,21 @@ class ChangeFeedTest {
             feed.ifPresent(opened -> loops.execute(opened::close));
             return feed.isEmpty();
         });
+    }
+
+    @Test
+    void schemaFeedOmitsNamedSubjectsThatTheLinkMayNotRead() throws Exception {
+        AclBinding denial = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "private", PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.DESCRIBE, AclPermissionType.DENY));
+        cluster.admin().createAcls(List.of(denial)).all().get();
+        List<String> subjects = List.of("private-value", "public-value");
+        subjects.forEach(subject -> new TestSchemaTable(cluster.node(1)).register(subject, subject));
+
+        var page = (SchemasResponse) send(1, new SchemasRequest(1, List.of("typed."), subjects, "", -1, 0, true));
+
+        assertThat(page.copies()).extracting(SchemaCopy::subject).containsExactly("public-value");
+        assertThat(page.otherSubjects()).isZero();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.braid.broker.peer;
 
+import io.braid.image.Configs;
 import io.braid.image.SecretSettings;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.protocol.message.VendorMessage;
@@ -149,6 +150,7 @@ final class MessageSamples {
             case "RangeSet" -> RangeSet.range(1, next);
             case "ScannedBatches" -> ScannedBatches.EMPTY;
             case "SecretSettings" -> SecretSettings.of(Map.of("key", "s" + next));
+            case "Configs" -> Configs.of(Map.of("key", "s" + next));
             case "ApiError" -> new ApiError(Errors.NOT_CONTROLLER, "s" + next);
             case "InetSocketAddress" -> new InetSocketAddress(InetAddress.getLoopbackAddress(), next);
             default -> null;

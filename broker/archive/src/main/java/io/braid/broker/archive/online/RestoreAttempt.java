@@ -32,6 +32,7 @@ final class RestoreAttempt {
         if (restore.phase() == Restore.Phase.CREATING) {
             new RestoredTopics(node).create(select());
         }
+        List<String> missingSchemas = new SchemaRestore(node, select()).run();
         RemoteWaits waits = RemoteWaits.allow(sender::isSuperseded);
         try (waits) {
             copy();
@@ -40,6 +41,7 @@ final class RestoreAttempt {
             }
         }
         countTopics();
+        missingSchemas.forEach(report::omit);
         select().forEachMovedAway(this::omitMoved);
         node.release(restore);
         report.store(Restore.Phase.DONE);

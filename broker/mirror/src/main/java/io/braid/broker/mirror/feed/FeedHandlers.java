@@ -44,7 +44,8 @@ public record FeedHandlers(
                 .vendor(FeedApis.api(FeedApis.SHARD_PARTITIONS), new ShardPartitionsHandler(this))
                 .vendor(FeedApis.api(FeedApis.OFFSET_CHANGES), new OffsetChangesHandler(this))
                 .vendor(FeedApis.api(FeedApis.TOPIC_CHANGES), new TopicChangesHandler(this))
-                .vendor(FeedApis.api(FeedApis.RULES), new RulesHandler(this));
+                .vendor(FeedApis.api(FeedApis.RULES), new RulesHandler(this))
+                .vendor(FeedApis.api(FeedApis.SCHEMAS), new SchemasHandler(this));
     }
 
     int nodeId() {

@@ -179,7 +179,7 @@ public final class Promoter {
                         () -> select(() -> selection.addSourceChanges(LOST_SOURCE_MS)),
                         this::collectDifferences,
                         this::tryToDiscover,
-                        this::reportUncopiedTopics,
+                        this::reportUncopied,
                         () -> advance(Phase.FINISHING));
             case FINISHING ->
                 List.of(
@@ -221,6 +221,7 @@ public final class Promoter {
                 "reading the source's topics",
                 calls.discover(),
                 gap -> gap.subject().isEmpty()
+                        || gap.kind() == SyncNote.Kind.SCHEMA
                         || (promotion.scope().contains(gap.subject()) && link.selects(gap.subject())),
                 notes -> {});
     }
@@ -440,6 +441,7 @@ public final class Promoter {
     /** Reports the copies that stopped before they could follow a change, because comparisons cover only local partitions. */
     private void reportOutdatedCopies(List<SyncNote> gaps) {
         gaps.stream()
+                .filter(gap -> gap.kind() != SyncNote.Kind.SCHEMA)
                 .map(SyncNote::subject)
                 .filter(name -> image.topic(name).filter(selection::owns).isPresent())
                 .limit(Differences.MAX_NAMED)
@@ -462,8 +464,8 @@ public final class Promoter {
         });
     }
 
-    /** Reports the source's topics that never became copies, for example because a local topic has the name. */
-    private void reportUncopiedTopics() {
+    /** Reports the source's topics and schemas that were not copied, for example because a local topic has the name. */
+    private void reportUncopied() {
         call("reading the link's notes", calls.activity(), activity -> {
             activity.driver().stream()
                     .flatMap(driver -> driver.notes().stream())
@@ -475,6 +477,16 @@ public final class Promoter {
                                     .isEmpty())
                     .limit(Differences.MAX_NAMED)
                     .forEach(note -> report.add("the topic " + note.subject() + " was not copied: " + note.message()));
+            activity.driver().stream()
+                    .flatMap(driver -> driver.notes().stream())
+                    .filter(note -> note.kind().equals(SyncNote.Kind.SCHEMA.label()))
+                    .limit(Differences.MAX_NAMED)
+                    .forEach(note ->
+                            report.add(new SyncNote(SyncNote.Kind.SCHEMA, note.subject(), note.message(), "").text()));
+            if ((link.paused() || !sourceError.isEmpty()) && image.schemas().bytesOf(link.schemaOwner()) > 0) {
+                report.add(
+                        "the source's newest schemas may be missing; if a consumer finds an unknown id, import its schema");
+            }
             nextStage();
         });
     }

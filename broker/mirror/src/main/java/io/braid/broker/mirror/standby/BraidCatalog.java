@@ -1,5 +1,7 @@
 package io.braid.broker.mirror.standby;
 
+import io.braid.broker.feed.SchemasRequest;
+import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.KafkaCatalog;
 import io.braid.broker.mirror.sync.SourceCatalog;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -75,6 +78,11 @@ public final class BraidCatalog implements SourceCatalog {
     @Override
     public boolean topics(Predicate<String> wanted, boolean all, Consumer<List<SourceTopic>> pages) {
         return read(open -> open.topics().topics(all, pages), () -> kafka.topics(wanted, all, pages));
+    }
+
+    @Override
+    public Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
+        return feeds.flatMap(open -> open.topics().schemas(request));
     }
 
     @Override

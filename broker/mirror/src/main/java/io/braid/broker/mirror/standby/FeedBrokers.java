@@ -96,7 +96,7 @@ final class FeedBrokers implements AutoCloseable {
             boolean denied = response.error().exception() instanceof AuthorizationException;
             if (denied) {
                 LOG.warn(
-                        "event=mirror_feed_denied source={} error={} action=\"the link polls every topic instead; at the"
+                        "event=mirror_feed_denied source={} error={} action=\"the link polls every topic instead, and copies no schemas; at the"
                                 + " source, grant it DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on its"
                                 + " entire prefixes\"",
                         connector.settings().bootstrap().get(0),

@@ -4,6 +4,8 @@ import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.FeedResponse;
 import io.braid.broker.feed.RulesRequest;
 import io.braid.broker.feed.RulesResponse;
+import io.braid.broker.feed.SchemasRequest;
+import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.feed.TopicChangesResponse;
 import io.braid.broker.mirror.sync.SourceTopic;
@@ -26,8 +28,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -109,6 +113,18 @@ final class TopicFeed {
         switchedAhead = false;
         version = state.view().version(); // later changes may have been read too, and are then read again
         return complete;
+    }
+
+    /** Implements {@link SourceCatalog#schemas}. */
+    Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
+        try {
+            return Optional.of(send(request.apply(broker), SchemasResponse.class));
+        } catch (SyncException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Narrows a rule's prefix to the link's prefixes, outside of which the link may have no permission. */
@@ -278,7 +294,7 @@ final class TopicFeed {
         boolean byChange =
                 request instanceof TopicChangesRequest topics && topics.afterVersion() != TopicChangesRequest.ALL;
         return session.call(
-                "read the changed topics",
+                request instanceof SchemasRequest ? "read the schemas" : "read the changed topics",
                 () -> session.brokers().send(request, type).thenApply(response -> {
                     if (!byChange || response.error() != Errors.OFFSET_OUT_OF_RANGE) {
                         response.error().maybeThrow();

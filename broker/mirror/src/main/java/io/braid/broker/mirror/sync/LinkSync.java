@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 public interface LinkSync extends AutoCloseable {
     /**
      * Reads the source's topics once more, after this call, and copies new topics, partitions and settings, and then
-     * ACLs and quotas. Call it before a promotion checks the lag.
+     * schemas, ACLs and quotas. Call it before a promotion checks the lag.
      *
-     * @return the gaps among all topics of the link; a gap without a subject may concern any topic
+     * @return the gaps among all topics of the link; a gap of a schema or without a subject may concern any topic
      */
     CompletableFuture<List<SyncNote>> discover();
 

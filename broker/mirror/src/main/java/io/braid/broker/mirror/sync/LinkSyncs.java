@@ -7,6 +7,7 @@ import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
+import io.braid.controller.SchemaQuota;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -29,6 +30,7 @@ public final class LinkSyncs {
             GroupCoordinator groups,
             PeerCalls peers,
             Executor background,
+            SchemaQuota schemaQuota,
             ToIntBiFunction<ClusterImage, MirrorLink> drivers) {
         NodeRuntime runtime() {
             return metadata.runtime();
@@ -50,6 +52,7 @@ public final class LinkSyncs {
     private final Access access;
     private final CopyContents.Ends ends;
     private final TopicSettingsCache settings;
+    private final SchemaQuota schemaQuota;
 
     /** Starts no thread. */
     public LinkSyncs(
@@ -57,6 +60,7 @@ public final class LinkSyncs {
         this.ends = ends;
         this.settings = settings;
         this.metadata = node.metadata();
+        this.schemaQuota = node.schemaQuota();
         this.offsets = new ClusterOffsets(node);
         this.discovery = discovery;
         this.access = access;
@@ -81,6 +85,7 @@ public final class LinkSyncs {
                                 discovery,
                                 new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
                         new OffsetSync(local, offsets, metadata.runtime()::steadyMs),
-                        new AccessSync(local, access)));
+                        new AccessSync(local, access),
+                        new SchemaSync(local, schemaQuota)));
     }
 }

@@ -1,11 +1,14 @@
 package io.braid.broker.mirror.sync;
 
+import io.braid.broker.feed.SchemasRequest;
+import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -69,6 +72,16 @@ public interface SourceCatalog extends AutoCloseable {
      * @param all whether to return the rules even if they are unchanged
      */
     default Optional<Map<String, Map<String, String>>> rules(boolean all) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a page of the source's schema registry, or empty if the source offers none. The page is at least as new as
+     * the last call of {@link #topics}.
+     *
+     * @param request creates the request for a broker
+     */
+    default Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
         return Optional.empty();
     }
 

@@ -7,7 +7,7 @@ import java.util.Locale;
  *
  * @param subject the name of the topic, group, user or other item; "" if the note covers all items of the kind
  * @param command the shell command that recreates the item or removes the obstacle, or ""
- * @param gap whether records or group offsets are missing here, so that a promotion must be forced
+ * @param gap whether records, schemas or group offsets are missing here, so that a promotion must be forced
  */
 public record SyncNote(Kind kind, String subject, String message, String command, boolean gap) {
     public SyncNote(Kind kind, String subject, String message, String command) {
@@ -22,6 +22,7 @@ public record SyncNote(Kind kind, String subject, String message, String command
     public enum Kind {
         TOPIC,
         GROUP,
+        SCHEMA,
         SETTING,
         ACL,
         QUOTA,

@@ -49,6 +49,7 @@ final class SyncRounds implements AutoCloseable {
     private final TopicSync topics;
     private final OffsetSync offsets;
     private final AccessSync access;
+    private final SchemaSync schemas;
     private final Schedule topicRounds;
     private final Schedule offsetRounds;
     private final Schedule accessRounds;
@@ -64,13 +65,15 @@ final class SyncRounds implements AutoCloseable {
             PermittedLogins logins,
             TopicSync topics,
             OffsetSync offsets,
-            AccessSync access) {
+            AccessSync access,
+            SchemaSync schemas) {
         this.local = local;
         this.catalogs = catalogs;
         this.logins = logins;
         this.topics = topics;
         this.offsets = offsets;
         this.access = access;
+        this.schemas = schemas;
         topicRounds = new Schedule(INTERVAL_MS, this::syncTopics);
         offsetRounds = new Schedule(INTERVAL_MS, this::syncOffsets);
         accessRounds = new Schedule(ACCESS_INTERVAL_MS, this::syncAccess);
@@ -119,6 +122,7 @@ final class SyncRounds implements AutoCloseable {
             gaps.add(new SyncNote(SyncNote.Kind.TOPIC, "", "more than " + SyncNotes.MAX_GAPS + " were not copied", "")
                     .asGap());
         }
+        gaps.addAll(schemas.notes().gaps());
         return gaps;
     }
 
@@ -130,7 +134,10 @@ final class SyncRounds implements AutoCloseable {
         if (topicRounds.isCompleteRoundDue(topics.needsCompleteRound())) {
             topics.reset();
         }
-        return topics.run(connect().catalog());
+        SourceCatalog catalog = connect().catalog();
+        boolean complete = topics.run(catalog);
+        schemas.run(catalog);
+        return complete;
     }
 
     private boolean syncOffsets() {
@@ -197,7 +204,8 @@ final class SyncRounds implements AutoCloseable {
     }
 
     private void publish() {
-        List<SyncNotes> all = List.of(topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes());
+        List<SyncNotes> all =
+                List.of(topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes(), schemas.notes());
         String error = schedules.stream()
                 .map(each -> each.error)
                 .filter(each -> !each.isEmpty())
