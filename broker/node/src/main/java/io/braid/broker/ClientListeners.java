@@ -14,6 +14,7 @@ import io.braid.broker.gateway.Gateway;
 import io.braid.broker.gateway.RemoteClients;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.http.RegistryTunnel;
 import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.queue.session.ShareFetchHandler;
@@ -26,6 +27,7 @@ import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.network.SocketOptions;
+import io.braid.protocol.page.PageApis;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -49,6 +51,7 @@ final class ClientListeners implements Component {
     private final InFlightBytes inFlight;
     private final ClientConnections connections;
     private final List<ProtocolServer> servers = new ArrayList<>();
+    private final RegistryTunnel registry = new RegistryTunnel();
     private Optional<HttpApi> http = Optional.empty();
 
     // Null until the listeners are bound.
@@ -65,6 +68,11 @@ final class ClientListeners implements Component {
         this.inFlight = new InFlightBytes(node.memory().requestBytes());
         this.connections = new ClientConnections(node.values(), node.pools().background());
         connections.quota().admit(data.quotas()::admits);
+    }
+
+    @Override
+    public void addTo(HandlerTable.Builder table) {
+        table.vendor(PageApis.api(PageApis.SCHEMA_REGISTRY), registry);
     }
 
     /** Returns the handler for client requests that the gateways of other brokers forward to this broker. */
@@ -166,6 +174,7 @@ final class ClientListeners implements Component {
     /** Opens the REST API, once the listeners are bound. */
     HttpApi openHttp() {
         http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway));
+        registry.open(http.get()::serve);
         return http.get();
     }
 

@@ -29,11 +29,13 @@ import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.queue.QueueRoutes;
 import io.braid.broker.http.queue.WorkerRoutes;
 import io.braid.broker.http.record.RecordRoutes;
+import io.braid.broker.http.record.RecordSchemas;
 import io.braid.broker.http.registry.RegistryRoutes;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
 import io.braid.broker.metrics.TrafficHistory;
+import io.braid.broker.schema.HttpTransport;
 import io.braid.broker.schema.RegistryConfig;
 import io.braid.broker.schema.SchemaRegistry;
 import java.io.IOException;
@@ -58,12 +60,14 @@ final class HttpInterface {
             BrokerContext node, Supplier<Map<String, Long>> storedBytes, Passwords passwords, Gateway gateway) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
+        RecordSchemas schemas = new RecordSchemas(cluster, node.schemas(), registry(node));
         List<Route> routes = routes(
                 cluster,
                 node.metrics().history(),
                 AccessConfig.of(config.values()).enabled(),
                 storedBytes,
-                registry(node));
+                schemas);
+        routes.add(schemas.requiredIdsRoute());
         routes.addAll(new RegistryRoutes(cluster, node.schemas()).routes());
         return new HttpApi(
                 node.runtime(),
@@ -81,12 +85,13 @@ final class HttpInterface {
         ConfigValues values = node.values();
         return Optional.of(values.get(SchemaRegistryKeys.URL))
                 .filter(urls -> !urls.isEmpty())
-                .map(urls -> new SchemaRegistry(
+                .map(urls -> new HttpTransport(
                         node.runtime(),
                         new RegistryConfig(
                                 urls,
                                 values.get(SchemaRegistryKeys.USER_INFO),
-                                Duration.ofMillis(values.get(SchemaRegistryKeys.TIMEOUT_MS)))));
+                                Duration.ofMillis(values.get(SchemaRegistryKeys.TIMEOUT_MS)))))
+                .map(transport -> new SchemaRegistry(node.runtime(), transport));
     }
 
     private static long memoryBytes(NodeConfig config) {
@@ -99,15 +104,15 @@ final class HttpInterface {
             TrafficHistory history,
             boolean aclsEnabled,
             Supplier<Map<String, Long>> storedBytes,
-            Optional<SchemaRegistry> registry) {
+            RecordSchemas schemas) {
         List<Route> routes = new ArrayList<>();
         routes.add(OpenApiFile.route());
         routes.addAll(new ClusterRoutes(cluster, history, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
         routes.addAll(new QueueRoutes(cluster).routes());
-        routes.addAll(new WorkerRoutes(cluster, registry).routes());
+        routes.addAll(new WorkerRoutes(cluster, schemas).routes());
         routes.addAll(new TopicRoutes(cluster).routes());
-        routes.addAll(new RecordRoutes(cluster, registry).routes());
+        routes.addAll(new RecordRoutes(cluster, schemas).routes());
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());

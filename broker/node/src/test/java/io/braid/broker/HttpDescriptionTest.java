@@ -10,7 +10,6 @@ import io.braid.broker.http.api.Route;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -23,7 +22,7 @@ class HttpDescriptionTest {
     @Test
     void descriptionMatchesTheRoutes() throws IOException {
         Map<String, Set<String>> routes = new TreeMap<>();
-        for (Route route : HttpInterface.routes(new Cluster(1, null, null), null, false, Map::of, Optional.empty())) {
+        for (Route route : HttpInterface.routes(new Cluster(1, null, null), null, false, Map::of, null)) {
             routes.put(
                     route.method().toLowerCase(Locale.ROOT) + " " + route.template(),
                     new TreeSet<>(route.parameters()));

@@ -1,5 +1,6 @@
 package io.braid.cli.consume;
 
+import io.braid.cli.connection.BrokerRegistry;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "consume",
         description = {
-            "Print the records of topics, unmodified and each followed by a newline.",
+            "Print the records of topics, unmodified and each followed by a newline. On a terminal, data with a"
+                    + " schema is printed as JSON.",
             "By default, reads all partitions from the latest offset until you stop it, and neither joins a"
                     + " group nor commits offsets.",
             "A TIME is 2026-01-31T10:00:00Z, a local time or date such as 2026-01-31T10:00, an age such as 15m or 7d,"
@@ -143,13 +145,15 @@ public final class ConsumeCommand extends ClientCommand {
         if (topics.isEmpty() == prefix.isEmpty()) {
             throw CliException.usage("pass either topic names or --prefix; see braid consume --help");
         }
-        if (shareGroup.isPresent()) {
-            readShared(shareGroup.get());
-            return;
+        try (BrokerRegistry builtIn = new BrokerRegistry(options)) {
+            shareGroup.ifPresentOrElse(id -> readShared(id, builtIn), () -> read(builtIn));
         }
+    }
+
+    private void read(BrokerRegistry builtIn) {
         ReadRange range = range();
         group.ifPresent(id -> checkGroup(id, range));
-        RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of())));
+        RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of()), builtIn));
         Map<String, String> settings = settings(range);
         ConsumerBuilder<byte[], byte[]> builder = consumer(options.reachable());
         options.warn(console, KafkaSettings.apply(settings, builder));
@@ -183,10 +187,10 @@ public final class ConsumeCommand extends ClientCommand {
         }
     }
 
-    private void readShared(String id) {
+    private void readShared(String id, BrokerRegistry builtIn) {
         checkShareGroup(id);
         Map<String, String> settings = options.settings(Map.of());
-        RecordPrinter printer = output.printer(console, options, registry.decoder(settings));
+        RecordPrinter printer = output.printer(console, options, registry.decoder(settings, builtIn));
         registry.removeUsed(settings);
         String bootstrap = options.reachable();
         long limit = max.orElse(Long.MAX_VALUE);

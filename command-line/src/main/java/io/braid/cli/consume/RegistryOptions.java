@@ -1,31 +1,27 @@
 package io.braid.cli.consume;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.config.SchemaRegistryKeys;
-import io.braid.broker.schema.RegistryConfig;
+import io.braid.broker.schema.RegistryTransport;
 import io.braid.broker.schema.SchemaRegistry;
+import io.braid.cli.connection.BrokerRegistry;
+import io.braid.cli.connection.RegistrySettings;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Progress;
 import io.braid.protocol.runtime.NodeRuntime;
-import java.net.URI;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that decode records with a schema registry; a picocli mixin. */
 final class RegistryOptions {
-    /** The key for the credentials in the properties of Confluent's serializers. */
-    private static final String SERIALIZER_USER_INFO = "basic.auth.user.info";
-
-    private static final String CREDENTIALS_SOURCE = "basic.auth.credentials.source";
-
     @Option(
             names = "--decode",
-            description = "Print Avro, Protobuf and JSON Schema keys and values as JSON. Uses the client properties"
-                    + " schema.registry.url and basic.auth.user.info.")
+            description = "Print Avro, Protobuf and JSON Schema keys and values as JSON. This is the default on a"
+                    + " terminal. Uses the built-in registry, or the client properties schema.registry.url and"
+                    + " basic.auth.user.info.")
     private boolean decode;
+
+    @Option(names = "--no-decode", description = "Print the stored bytes, even on a terminal.")
+    private boolean raw;
 
     @Option(
             names = "--schema-registry",
@@ -33,8 +29,12 @@ final class RegistryOptions {
             description = "Decode with this schema registry. Implies --decode.")
     private Optional<String> url = Optional.empty();
 
-    private boolean enabled() {
+    private boolean explicit() {
         return decode || url.isPresent();
+    }
+
+    private boolean enabled() {
+        return explicit() || (!raw && Progress.isTerminal(1));
     }
 
     /**
@@ -43,42 +43,25 @@ final class RegistryOptions {
      * @param properties the user's client properties
      * @throws CliException if the settings are missing or invalid
      */
-    Optional<RecordDecoder> decoder(Map<String, String> properties) {
+    Optional<RecordDecoder> decoder(Map<String, String> properties, BrokerRegistry builtIn) {
+        if (raw && explicit()) {
+            throw CliException.usage("--no-decode cannot be combined with --decode or --schema-registry");
+        }
         if (!enabled()) {
             return Optional.empty();
         }
-        Map<String, String> settings = new HashMap<>(properties);
-        url.ifPresent(text -> settings.put(SchemaRegistryKeys.URL.name(), text));
-        settings.putIfAbsent(SchemaRegistryKeys.USER_INFO.name(), settings.getOrDefault(SERIALIZER_USER_INFO, ""));
-        List<URI> urls = value(SchemaRegistryKeys.URL, settings);
-        if (urls.isEmpty()) {
+        Optional<RegistryTransport> external = RegistrySettings.external(url, properties);
+        if (explicit() && external.isEmpty() && !builtIn.exists()) {
             throw CliException.usage("--decode requires a schema registry; pass --schema-registry URL, or set"
                     + " schema.registry.url in the client properties");
         }
-        return Optional.of(new RecordDecoder(new SchemaRegistry(
-                NodeRuntime.SYSTEM,
-                new RegistryConfig(
-                        urls,
-                        value(SchemaRegistryKeys.USER_INFO, settings),
-                        Duration.ofMillis(value(SchemaRegistryKeys.TIMEOUT_MS, settings))))));
+        return Optional.of(
+                new RecordDecoder(new SchemaRegistry(NodeRuntime.SYSTEM, external.orElse(builtIn)), explicit()));
     }
 
-    private static <T> T value(ConfigKey<T> key, Map<String, String> settings) {
-        String text = settings.getOrDefault(key.name(), key.defaultText());
-        if (key.check(text).isPresent()) { // the message omits the value, which may hold a password
-            throw CliException.usage(key.name() + " must be " + key.type().allowed());
-        }
-        return key.type().parse(text);
-    }
-
-    /** Removes the properties that the decoder uses, so that the consumer reports only the others as unused. */
     void removeUsed(Map<String, String> settings) {
         if (enabled()) {
-            settings.remove(SchemaRegistryKeys.URL.name());
-            settings.remove(SchemaRegistryKeys.USER_INFO.name());
-            settings.remove(SchemaRegistryKeys.TIMEOUT_MS.name());
-            settings.remove(SERIALIZER_USER_INFO);
-            settings.remove(CREDENTIALS_SOURCE, "USER_INFO");
+            RegistrySettings.removeFrom(settings);
         }
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "produce",
         description = {
-            "Write each line of standard input to a topic as one record, unmodified.",
+            "Write each line of standard input to a topic as one record, unmodified unless a schema encodes it.",
             "The newline is not part of the record, and the last line does not need one. Lines without a"
                     + " key are spread across the partitions, so to keep their order, use --partition or a topic"
                     + " with one partition.",
@@ -79,6 +79,9 @@ public final class ProduceCommand extends ClientCommand {
     @Mixin
     private DelayOptions delay = new DelayOptions();
 
+    @Mixin
+    private SchemaOptions schemas = new SchemaOptions();
+
     @Override
     protected void run() throws IOException {
         LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
@@ -86,7 +89,8 @@ public final class ProduceCommand extends ClientCommand {
         if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
             throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
         }
-        try (Producer<byte[], byte[]> producer = producer();
+        try (EncodingFormat encoding = schemas.applyTo(format, options, topic);
+                Producer<byte[], byte[]> producer = producer();
                 NewTargets targets = new NewTargets(console, options, jsonInput::sourceOf, producer::partitionCount)) {
             Optional<ConditionalAppendSender> together =
                     end.map(offset -> new ConditionalAppendSender(producer, offset, MAX_REQUEST_BYTES));
@@ -94,7 +98,7 @@ public final class ProduceCommand extends ClientCommand {
             LineProducer sender = new LineProducer(
                     jsonInput.enabled() ? targets.before(target) : target,
                     together.<Runnable>map(all -> all::flush).orElse(producer::flush),
-                    format,
+                    encoding,
                     topic,
                     !jsonInput.enabled());
             sender.sendAll(lines);
@@ -127,6 +131,7 @@ public final class ProduceCommand extends ClientCommand {
                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES,
                 ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES,
                 ProducerConfig.MAX_BLOCK_MS_CONFIG, MAX_BLOCK_MS));
+        schemas.removeUsed(settings);
         options.warn(console, KafkaSettings.apply(settings, builder));
         if (end.isPresent() && !builder.config().idempotent()) {
             throw CliException.usage("--if-end-is requires acks=all and enable.idempotence=true");

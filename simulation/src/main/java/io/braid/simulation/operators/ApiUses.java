@@ -35,13 +35,17 @@ final class ApiUses {
     /** By reason: the mutating APIs that no feature sends. */
     static final Map<String, String> OMITTED = Map.of(
             "a simulated cluster has fixed members",
-                    "AddRaftVoter RemoveRaftVoter UnregisterBroker UnregisterController",
+            "AddRaftVoter RemoveRaftVoter UnregisterBroker UnregisterController",
             "brokers reject every change that they request",
-                    "AlterReplicaLogDirs StreamsGroupTopologyDescriptionUpdate",
+            "AlterReplicaLogDirs StreamsGroupTopologyDescriptionUpdate",
             "other requests submit the same controller commands",
-                    "AlterConfigs AlterPartitionReassignments DeleteTopicsByPrefix",
-            "a forced abort breaks the atomicity that the oracles check", "WriteTxnMarkers",
-            "no client has a SCRAM user or a metrics subscription", "AlterUserScramCredentials PushTelemetry");
+            "AlterConfigs AlterPartitionReassignments DeleteTopicsByPrefix",
+            "it carries HTTP requests, which are not simulated",
+            "SchemaRegistry",
+            "a forced abort breaks the atomicity that the oracles check",
+            "WriteTxnMarkers",
+            "no client has a SCRAM user or a metrics subscription",
+            "AlterUserScramCredentials PushTelemetry");
 
     private ApiUses() {}
 

@@ -17,7 +17,7 @@ public final class SchemaRegistryKeys {
             "",
             "The instances of a Confluent-compatible schema registry, with which the console and the REST API"
                     + " [decode records](../guides/records.md#decode-with-a-schema-registry). If not set, the node"
-                    + " contacts no registry.");
+                    + " uses the built-in registry.");
     public static final ConfigKey<String> USER_INFO = key(
             "schema.registry.basic.auth.user.info",
             ConfigType.secret(),

@@ -1,8 +1,8 @@
 package io.braid.broker.http;
 
 import io.braid.protocol.Principal;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -25,7 +25,8 @@ public final class Request {
      * @param certificatePrincipal the principal of the client certificate, or ANONYMOUS without one
      * @param loop the event loop of the connection
      */
-    public record Peer(InetSocketAddress address, boolean encrypted, Principal certificatePrincipal, EventLoop loop) {}
+    public record Peer(
+            InetSocketAddress address, boolean encrypted, Principal certificatePrincipal, EventExecutor loop) {}
 
     Request(String method, String target, HttpHeaders headers, Peer peer) {
         String local = withoutHost(target);

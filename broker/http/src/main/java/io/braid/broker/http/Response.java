@@ -150,6 +150,10 @@ public final class Response {
         return Optional.ofNullable(headers.get(name));
     }
 
+    byte[] body() {
+        return body;
+    }
+
     public int bodyBytes() {
         return body.length;
     }

@@ -78,6 +78,7 @@ final class VendorRequests {
                     "string:prefix string:separator boolean:stored string:after varint:partition string:after varint:partition"),
             Map.entry(PageApis.DELETE_TOPICS, "string:spare_prefix string:after varint:max_ms"),
             Map.entry(PageApis.TRANSACTIONS, "string:after 2:LIST_TRANSACTIONS"),
+            Map.entry(PageApis.SCHEMA_REGISTRY, "rest:topic"),
             Map.entry(PageApis.ACLS, "string:after 3:DESCRIBE_ACLS"),
             Map.entry(PageApis.QUOTAS, "string:after 1:DESCRIBE_CLIENT_QUOTAS"));
 
@@ -123,6 +124,7 @@ final class VendorRequests {
                         out.writeVarlong(choices.number(0, Long.SIZE));
                     }
                 }
+                case "rest" -> registryCall(out, choices, values.string("", name));
                 case "present" -> out.writeBoolean(true);
                 case "boolean" -> out.writeBoolean(values.bool(name));
                 case "varint" -> out.writeVarint((int) choices.number(values.number(name), Integer.SIZE));
@@ -143,6 +145,17 @@ final class VendorRequests {
         }
         out.writeNoTaggedFields();
         return out.toByteArray();
+    }
+
+    private static void registryCall(ByteWriter out, Choices choices, String topic) {
+        List<String> methods = List.of("GET", "POST", "PUT", "DELETE");
+        List<String> paths = List.of("/subjects/%s/versions", "/subjects/%s", "/config/%s", "/schemas/required/%s");
+        for (String field : List.of(
+                methods.get(choices.below(methods.size())),
+                paths.get(choices.below(paths.size())).formatted(topic),
+                "{\"schemaType\":\"JSON\",\"schema\":\"{}\",\"compatibility\":\"FULL\"}")) {
+            out.writeBytes(OddStrings.encode(choices.string(field)));
+        }
     }
 
     /** Writes the fields of a ResumePoints request from the member epoch on. */

@@ -55,6 +55,7 @@ import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
+import io.braid.protocol.page.SchemaRegistryRequest;
 import io.braid.protocol.page.TopicSumsRequest;
 import io.braid.protocol.scan.ListMatchesRequest;
 import io.braid.protocol.scan.LocateOffsetsRequest;
@@ -808,6 +809,7 @@ final class AccessRows {
                         names.group(), "m", 1, names.topicId(), RangeSet.range(0, 1), false, List.of()),
                 group(READ),
                 topic(READ));
+        add(PageApis.SCHEMA_REGISTRY, names -> new SchemaRegistryRequest("GET", "/subjects", new byte[0]));
         add(PageApis.GROUPS, names -> new GroupsPageRequest("", "", List.of(), List.of()));
         add(PageApis.GROUP_MEMBERS, names -> new GroupMembersRequest(names.group(), 0), group(DESCRIBE));
         add(

@@ -16,11 +16,16 @@ public record Decoded(
         SchemaId schema, Optional<String> format, Optional<String> json, boolean truncated, Optional<String> error) {
     private static final int MAX_ERROR_CHARS = 300;
 
-    static Decoded of(SchemaId schema, String format, String json) {
-        return new Decoded(schema, Optional.of(format), Optional.of(json), false, Optional.empty());
+    public static Decoded of(ParsedSchema schema, Encoded data) {
+        Optional<String> format = Optional.of(schema.format().lowerCaseName());
+        try {
+            return new Decoded(data.schema(), format, Optional.of(schema.decode(data)), false, Optional.empty());
+        } catch (SchemaException e) {
+            return failed(data.schema(), format, e.getMessage());
+        }
     }
 
-    static Decoded failed(SchemaId schema, Optional<String> format, String reason) {
+    public static Decoded failed(SchemaId schema, Optional<String> format, String reason) {
         return new Decoded(schema, format, Optional.empty(), false, Optional.of(start(reason, MAX_ERROR_CHARS)));
     }
 

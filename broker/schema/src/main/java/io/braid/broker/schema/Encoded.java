@@ -1,5 +1,6 @@
 package io.braid.broker.schema;
 
+import io.braid.broker.config.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -15,6 +16,10 @@ import java.util.UUID;
 public record Encoded(SchemaId schema, Optional<ByteBuffer> headerRest, ByteBuffer payload) {
     public static final String KEY_HEADER = "__key_schema_id";
     public static final String VALUE_HEADER = "__value_schema_id";
+
+    public static String headerOf(RecordPart part) {
+        return part == RecordPart.KEY ? KEY_HEADER : VALUE_HEADER;
+    }
 
     /**
      * Recognizes a key or value, or returns empty if it names no schema.

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Decodes keys and values with the schemas of one registry. Call {@link #load} for a record's schema, and then
- * {@link #decode}. Neither blocks. The threads end when idle, so there is nothing to close. Thread-safe.
+ * Decodes keys and values with the schemas of a remote registry, which it caches. The threads end when idle, so there is
+ * nothing to close. Thread-safe.
  */
-public final class SchemaRegistry {
+public final class SchemaRegistry implements SchemaDecoder {
     private static final int THREADS = 2;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
     /** The time that a caller waits beyond the timeout, for loading a library and parsing. */
     private static final long PARSING_MS = 10_000;
 
     private final NodeRuntime runtime;
-    private final RegistryConfig config;
+    private final RegistryTransport transport;
     private final LongSupplier clockNs;
     private final RegistryClient client;
     private final ThreadPoolExecutor threads;
@@ -30,19 +30,20 @@ public final class SchemaRegistry {
     private final Map<SchemaId, CompletableFuture<Void>> lookups = new HashMap<>(); // guarded by this
     private volatile SchemaCache.Failure outage; // the last failure to reach the registry, or null
 
-    public SchemaRegistry(NodeRuntime runtime, RegistryConfig config) {
-        this(runtime, config, runtime::nowNs);
+    public SchemaRegistry(NodeRuntime runtime, RegistryTransport transport) {
+        this(runtime, transport, runtime::nowNs);
     }
 
-    SchemaRegistry(NodeRuntime runtime, RegistryConfig config, LongSupplier clockNs) {
+    SchemaRegistry(NodeRuntime runtime, RegistryTransport transport, LongSupplier clockNs) {
         this.runtime = runtime;
-        this.config = config;
+        this.transport = transport;
         this.clockNs = clockNs;
-        this.client = new RegistryClient(runtime, config);
+        this.client = new RegistryClient(runtime, transport);
         this.threads = runtime.pool("braid-schema", THREADS, 10, new LinkedBlockingQueue<>());
     }
 
     /** Returns whether a schema is neither cached nor known to be unavailable. */
+    @Override
     public synchronized boolean needsLoading(SchemaId id) {
         return cache.schema(id).isEmpty()
                 && cache.failure(id).filter(this::isCurrent).isEmpty();
@@ -56,6 +57,7 @@ public final class SchemaRegistry {
      * Fetches and parses a schema if necessary. The future never fails, and completes on an internal thread, at the
      * latest after a bounded wait. {@link #decode} then reports any problem.
      */
+    @Override
     public synchronized CompletableFuture<Void> load(SchemaId id) {
         CompletableFuture<Void> running = lookups.get(id);
         if (running != null) {
@@ -65,7 +67,7 @@ public final class SchemaRegistry {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = runtime.completeOnTimeout(
-                new CompletableFuture<Void>(), null, config.timeout().toMillis() + PARSING_MS);
+                new CompletableFuture<Void>(), null, transport.timeout().toMillis() + PARSING_MS);
         lookups.put(id, done);
         threads.execute(() -> {
             try {
@@ -84,7 +86,7 @@ public final class SchemaRegistry {
         SchemaCache.Failure failure = outage;
         if (failure == null || !isCurrent(failure)) { // otherwise each new id would wait for its own timeout
             try {
-                SchemaCache.Schema schema = parse(client.fetch(id));
+                SchemaCache.Schema schema = client.fetch(id, false);
                 synchronized (this) {
                     cache.add(id, schema);
                 }
@@ -101,18 +103,8 @@ public final class SchemaRegistry {
         }
     }
 
-    private static SchemaCache.Schema parse(SchemaText text) throws SchemaException {
-        try {
-            ParsedSchema parsed = SchemaFormat.named(text.type())
-                    .orElseThrow(() -> new SchemaException("its type is not AVRO, PROTOBUF or JSON"))
-                    .parseStored(text.text(), text.references());
-            return new SchemaCache.Schema(parsed, Math.max(text.sizeBytes(), parsed.sizeBytes()));
-        } catch (SchemaException e) {
-            throw new SchemaException("cannot parse the schema: " + e.getMessage(), e);
-        }
-    }
-
     /** Converts a key or value to JSON with its cached schema, or returns the reason why that is not possible. */
+    @Override
     public Decoded decode(Encoded data) {
         SchemaCache.Schema schema;
         synchronized (this) {
@@ -125,11 +117,6 @@ public final class SchemaRegistry {
                 return Decoded.failed(data.schema(), Optional.empty(), reason);
             }
         }
-        String format = schema.parsed().format().lowerCaseName();
-        try {
-            return Decoded.of(data.schema(), format, schema.parsed().decode(data));
-        } catch (SchemaException e) {
-            return Decoded.failed(data.schema(), Optional.of(format), e.getMessage());
-        }
+        return Decoded.of(schema.parsed(), data);
     }
 }

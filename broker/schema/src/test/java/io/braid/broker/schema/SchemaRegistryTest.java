@@ -64,7 +64,9 @@ class SchemaRegistryTest {
     private void connect(String userInfo, Duration timeout, String... urls) {
         registry = new SchemaRegistry(
                 NodeRuntime.SYSTEM,
-                new RegistryConfig(Stream.of(urls).map(URI::create).toList(), userInfo, timeout),
+                new HttpTransport(
+                        NodeRuntime.SYSTEM,
+                        new RegistryConfig(Stream.of(urls).map(URI::create).toList(), userInfo, timeout)),
                 nowNs::get);
     }
 

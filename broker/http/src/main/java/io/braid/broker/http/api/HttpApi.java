@@ -125,7 +125,8 @@ public final class HttpApi implements HttpService, AutoCloseable {
                                 AclOperation.ALTER));
     }
 
-    private void serve(Exchange exchange, Identity identity) {
+    /** Serves a request whose sender is already authenticated. */
+    public void serve(Exchange exchange, Identity identity) {
         SharedCapacity slots = RegistryProtocol.isPath(exchange.request().path()) ? registrySlots : requestSlots;
         Lease slot = slots.lease(identity.principal());
         try {

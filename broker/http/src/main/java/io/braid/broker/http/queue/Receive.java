@@ -8,7 +8,7 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.AcquiredRecords;
 import io.braid.broker.http.record.AcquiredRecords.Lock;
-import io.braid.broker.schema.SchemaRegistry;
+import io.braid.broker.http.record.RecordSchemas;
 import io.braid.image.TopicImage;
 import io.braid.protocol.message.ShareExtensions;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +55,7 @@ final class Receive {
     private final Uuid member;
 
     /** Validates the request, and sends nothing yet. */
-    Receive(Call call, JsonNode body, TopicImage topic, Optional<SchemaRegistry> registry) {
+    Receive(Call call, JsonNode body, TopicImage topic, RecordSchemas schemas) {
         this.member = call.client().runtime().randomUuid();
         if (topic.partitionCount() > HttpLimits.MAX_RECEIVE_PARTITIONS) {
             throw HttpError.invalid("topic " + topic.name() + " has more than " + HttpLimits.MAX_RECEIVE_PARTITIONS
@@ -68,7 +67,7 @@ final class Receive {
         this.maxRecords = Call.integer(body, "maxRecords", 1, 1, HttpLimits.MAX_RECEIPTS);
         this.deadlineNs = call.client().runtime().nowNs()
                 + TimeUnit.MILLISECONDS.toNanos(Call.integer(body, "waitMs", DEFAULT_WAIT_MS, 0, MAX_WAIT_MS));
-        this.records = new AcquiredRecords(call, registry, maxRecords);
+        this.records = new AcquiredRecords(call, schemas, maxRecords);
     }
 
     CompletableFuture<Response> run() {

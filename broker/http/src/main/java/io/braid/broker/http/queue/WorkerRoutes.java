@@ -7,7 +7,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.schema.SchemaRegistry;
+import io.braid.broker.http.record.RecordSchemas;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
@@ -27,12 +27,12 @@ import org.apache.kafka.common.protocol.Errors;
 /** The routes through which a worker receives records and reports their outcomes. Thread-safe. */
 public final class WorkerRoutes {
     private final Cluster cluster;
-    private final Optional<SchemaRegistry> registry;
+    private final RecordSchemas schemas;
     private final ShareGroups groups;
 
-    public WorkerRoutes(Cluster cluster, Optional<SchemaRegistry> registry) {
+    public WorkerRoutes(Cluster cluster, RecordSchemas schemas) {
         this.cluster = cluster;
-        this.registry = registry;
+        this.schemas = schemas;
         this.groups = new ShareGroups(cluster);
     }
 
@@ -53,7 +53,7 @@ public final class WorkerRoutes {
                     Call.string(body, "topic").orElseThrow(() -> HttpError.invalid("the field topic is required"));
             cluster.authorize(call, AclOperation.READ, name);
             TopicImage topic = cluster.image().topic(name).orElseThrow(() -> Cluster.missing(name));
-            Receive receive = new Receive(call, body, topic, registry);
+            Receive receive = new Receive(call, body, topic, schemas);
             return groups.ensure(call).thenCompose(exists -> receive.run());
         });
     }

@@ -3,7 +3,6 @@ package io.braid.broker.http.record;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Call;
-import io.braid.broker.schema.SchemaRegistry;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -39,9 +38,9 @@ public final class AcquiredRecords {
     private record Selected(Lock lock, StoredRecord record) {}
 
     /** Reads the query parameters {@code as} and {@code decode}. */
-    public AcquiredRecords(Call call, Optional<SchemaRegistry> registry, int maxRecords) {
+    public AcquiredRecords(Call call, RecordSchemas schemas, int maxRecords) {
         this.call = call;
-        this.decoder = RecordDecoder.of(call, registry);
+        this.decoder = RecordDecoder.of(call, schemas);
         this.format = call.query().enumValue("as", ValueFormat.AUTO);
         this.maxRecords = maxRecords;
     }

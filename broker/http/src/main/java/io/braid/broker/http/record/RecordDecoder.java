@@ -1,12 +1,10 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Call;
-import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.api.Query;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
+import io.braid.broker.schema.SchemaDecoder;
 import io.braid.broker.schema.SchemaId;
-import io.braid.broker.schema.SchemaRegistry;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,26 +34,23 @@ final class RecordDecoder {
     private static final long SCAN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final NodeRuntime runtime;
-    private final Optional<SchemaRegistry> registry;
+    private final Optional<SchemaDecoder> registry;
     private final Executor threads;
     private long scanUntilNs;
 
-    private RecordDecoder(NodeRuntime runtime, Optional<SchemaRegistry> registry, Executor threads) {
+    private RecordDecoder(NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads) {
         this.runtime = runtime;
         this.registry = registry;
         this.threads = threads;
     }
 
-    /** Creates a decoder, which does nothing if the node has no registry or the request turns decoding off. */
-    static RecordDecoder of(Call call, Optional<SchemaRegistry> registry) {
-        Query query = call.query();
-        boolean wanted = query.text(PARAMETER).isPresent() ? query.flag(PARAMETER) : registry.isPresent();
-        if (wanted && registry.isEmpty()) {
-            throw HttpError.invalid("decode=true requires a schema registry; set schema.registry.url on the node");
-        }
+    /** Creates a decoder, which does nothing if the request turns decoding off. */
+    static RecordDecoder of(Call call, RecordSchemas schemas) {
+        boolean explicit = call.query().flag(PARAMETER);
+        boolean wanted = explicit || call.query().text(PARAMETER).isEmpty();
         return new RecordDecoder(
                 call.client().runtime(),
-                wanted ? registry : Optional.empty(),
+                wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty(),
                 call.client().executor());
     }
 
@@ -67,7 +62,7 @@ final class RecordDecoder {
      */
     CompletableFuture<List<Fetched>> prepare(List<Fetched> all, Map<Integer, Long> from, LongConsumer beforeWaiting) {
         Set<SchemaId> missing =
-                registry.map(schemas -> missing(schemas, all, from)).orElse(Set.of());
+                active().map(schemas -> missing(schemas, all, from)).orElse(Set.of());
         if (missing.isEmpty()) {
             return CompletableFuture.completedFuture(startScan(all));
         }
@@ -76,6 +71,10 @@ final class RecordDecoder {
         return CompletableFuture.allOf(
                         missing.stream().map(registry.get()::load).toArray(CompletableFuture<?>[]::new))
                 .thenApplyAsync(loaded -> startScan(all), threads);
+    }
+
+    private Optional<SchemaDecoder> active() {
+        return registry.filter(SchemaDecoder::isActive);
     }
 
     private List<Fetched> startScan(List<Fetched> all) {
@@ -88,7 +87,7 @@ final class RecordDecoder {
         scanUntilNs = runtime.nowNs() + SCAN_NS;
     }
 
-    private static Set<SchemaId> missing(SchemaRegistry schemas, List<Fetched> all, Map<Integer, Long> from) {
+    private static Set<SchemaId> missing(SchemaDecoder schemas, List<Fetched> all, Map<Integer, Long> from) {
         Set<SchemaId> missing = new LinkedHashSet<>();
         for (Fetched fetched : all) {
             RecordScan.forEach(
@@ -109,17 +108,21 @@ final class RecordDecoder {
 
     /** Returns whether the scan of the current fetch may continue. The next fetch resumes where it stops. */
     boolean hasTime() {
-        return registry.isEmpty() || runtime.nowNs() - scanUntilNs < 0;
+        return active().isEmpty() || runtime.nowNs() - scanUntilNs < 0;
     }
 
     /** Returns the decoded key, or empty if it names no schema. */
     Optional<Decoded> key(Record record) {
-        return registry.flatMap(schemas -> encodedKey(record).map(schemas::decode));
+        return active().flatMap(schemas -> encodedKey(record)
+                .filter(data -> schemas.recognizes(data.schema()))
+                .map(schemas::decode));
     }
 
     /** Returns the decoded value, or empty if it names no schema. */
     Optional<Decoded> value(Record record) {
-        return registry.flatMap(schemas -> encodedValue(record).map(schemas::decode));
+        return active().flatMap(schemas -> encodedValue(record)
+                .filter(data -> schemas.recognizes(data.schema()))
+                .map(schemas::decode));
     }
 
     private static Optional<Encoded> encodedKey(Record record) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonParser.NumberType;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.braid.broker.config.RecordPart;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.api.Query;
@@ -37,16 +38,24 @@ public final class RecordParser {
 
     private final JsonParser parser;
     private final long nowMs;
+    private final Encoder encoder;
     private int headerCount;
+    private boolean sawBinary; // whether the current field has base64 data
 
-    private RecordParser(JsonParser parser, long nowMs) {
+    /** Converts the keys and values that the body gives as strings or JSON. */
+    interface Encoder {
+        byte[] encode(RecordPart part, byte[] json, List<Header> headers, String path);
+    }
+
+    private RecordParser(JsonParser parser, long nowMs, Encoder encoder) {
         this.parser = parser;
         this.nowMs = nowMs;
+        this.encoder = encoder;
     }
 
     /** Parses a single record or an object with a {@code records} array. Otherwise throws an {@link HttpError}. */
-    static List<NewRecord> parse(InputStream body, long nowMs) {
-        return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs).body());
+    static List<NewRecord> parse(InputStream body, long nowMs, Encoder encoder) {
+        return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs, encoder).body());
     }
 
     private List<NewRecord> body() throws IOException {
@@ -74,6 +83,7 @@ public final class RecordParser {
 
     /** Parses one record. The parser must be at the first token after the opening brace. */
     private NewRecord record(String path) throws IOException {
+        Set<String> binary = new HashSet<>();
         byte[] key = null;
         byte[] value = null;
         List<Header> headers = List.of();
@@ -82,6 +92,7 @@ public final class RecordParser {
         Set<String> seen = new HashSet<>();
         for (; parser.hasToken(JsonToken.FIELD_NAME); parser.nextToken()) {
             String name = enterField(seen, path);
+            sawBinary = false;
             switch (name) {
                 case "key" -> key = bytes(path + name);
                 case "value" -> value = bytes(path + name);
@@ -92,10 +103,15 @@ public final class RecordParser {
                     throw HttpError.invalid("unknown field " + path + name
                             + "; a record has headers, key, partition, timestamp and value");
             }
+            if (sawBinary) {
+                binary.add(name);
+            }
         }
         if (!seen.contains("value")) {
             throw HttpError.invalid(path + "value is missing; use null to write a tombstone");
         }
+        key = binary.contains("key") ? key : encoder.encode(RecordPart.KEY, key, headers, path);
+        value = binary.contains("value") ? value : encoder.encode(RecordPart.VALUE, value, headers, path);
         return new NewRecord(partition, new SimpleRecord(timestampMs, key, value, headers.toArray(Header[]::new)));
     }
 
@@ -202,6 +218,7 @@ public final class RecordParser {
                         String text = parser.getText();
                         if (parser.nextToken() == JsonToken.END_OBJECT) {
                             out.writeNull(); // completes the output, which is not used
+                            sawBinary = true;
                             return decode(text, fieldPath);
                         }
                         out.writeString(text);

@@ -8,7 +8,6 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.schema.SchemaRegistry;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -39,27 +38,27 @@ public final class RecordRoutes {
     private static final int LARGE_BODY_BYTES = 1 << 20;
 
     private final Cluster cluster;
-    private final Optional<SchemaRegistry> registry;
+    private final RecordSchemas schemas;
     private final ProducerIdPool writers = new ProducerIdPool();
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
     private final ConcurrencyLimiter largeBodies = new ConcurrencyLimiter(1);
 
-    public RecordRoutes(Cluster cluster, Optional<SchemaRegistry> registry) {
+    public RecordRoutes(Cluster cluster, RecordSchemas schemas) {
         this.cluster = cluster;
-        this.registry = registry;
+        this.schemas = schemas;
     }
 
     public List<Route> routes() {
         return List.of(
                 new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read),
                 Route.get(RECORDS + "/{partition}/{offset}", this::readOne, "as", RecordDecoder.PARAMETER),
-                Route.post(RECORDS, this::write));
+                new Route("POST", RECORDS, RecordEncoder.PARAMETERS, this::write));
     }
 
     private CompletableFuture<Response> read(Call call) {
         TopicImage topic = cluster.topic(call);
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, registry);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas);
         TopicTag tag = TopicTag.of(topic, cluster.image());
         boolean follows = call.request().method().equals("GET")
                 && call.request()
@@ -123,7 +122,7 @@ public final class RecordRoutes {
         Cluster.checkPartition(partition, topic);
         ValueFormat format = call.query().enumValue("as", ValueFormat.AUTO);
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, registry);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas);
         Map<Integer, Long> position = Map.of((int) partition, offset);
         return readings.submit(call.caller().principal(), () -> source.fetch(position, 1, 0)
                 .thenCompose(fetched -> decoder.prepare(fetched, position, RecordDecoder.UNCHARGED))
@@ -167,7 +166,10 @@ public final class RecordRoutes {
     private CompletableFuture<Response> write(Call call) {
         String name = call.path("topic");
         cluster.authorize(call, AclOperation.WRITE, name);
-        return call.content().get().thenCompose(body -> parse(call, body)).thenCompose(records -> {
+        CompletableFuture<List<NewRecord>> parsed = call.content().get().thenCompose(body -> RecordEncoder.of(
+                        call, schemas)
+                .thenCompose(encoder -> parse(call, body, encoder)));
+        return parsed.thenCompose(records -> {
             Preconditions conditions = call.preconditions();
             Optional<TopicImage> topic = cluster.topic(call, name);
             if (topic.isEmpty() && !ConditionalWrite.allowsCreation(conditions)) {
@@ -193,10 +195,10 @@ public final class RecordRoutes {
     }
 
     /** Parses a body, and charges the records to the memory budget in place of the body. */
-    private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body) {
+    private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body, RecordEncoder encoder) {
         Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
             List<NewRecord> records =
-                    RecordParser.parse(body, call.client().runtime().wallMs());
+                    RecordParser.parse(body, call.client().runtime().wallMs(), encoder::encode);
             long bytes = records.stream().mapToLong(NewRecord::heldBytes).sum();
             call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
             return CompletableFuture.completedFuture(records);

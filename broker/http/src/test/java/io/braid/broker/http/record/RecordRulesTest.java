@@ -246,7 +246,10 @@ class RecordRulesTest {
     }
 
     private static List<NewRecord> parse(String body) {
-        return RecordParser.parse(new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)), 5);
+        return RecordParser.parse(
+                new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)),
+                5,
+                (part, json, headers, path) -> json);
     }
 
     @ParameterizedTest

@@ -1,0 +1,53 @@
+package io.braid.broker.schema;
+
+import io.braid.protocol.json.Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Converts JSON to keys or values that start with a schema id. Thread-safe.
+ *
+ * @param message the name of a Protobuf message; empty selects the first one
+ */
+public record SchemaEncoder(int id, ParsedSchema schema, Optional<String> message) {
+
+    /** Encodes UTF-8 JSON. Null, and data that already starts with a schema id, are returned unchanged. */
+    public byte[] encode(byte[] json) throws SchemaException {
+        if (json == null || Encoded.of(ByteBuffer.wrap(json), null).isPresent()) {
+            return json;
+        }
+        try {
+            byte[] payload = payload(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(json))
+                    .toString());
+            return ByteBuffer.allocate(1 + Integer.BYTES + payload.length)
+                    .put((byte) 0)
+                    .putInt(id)
+                    .put(payload)
+                    .array();
+        } catch (CharacterCodingException e) {
+            throw new SchemaException("the JSON is not valid UTF-8", e);
+        }
+    }
+
+    /** Accepts a string without quotes, which is how users write keys, unless the string resembles malformed JSON. */
+    private byte[] payload(String text) throws SchemaException {
+        try {
+            return schema.encode(text, message);
+        } catch (SchemaException asJson) {
+            if (Stream.of("{", "[", "\"").anyMatch(text.stripLeading()::startsWith)) {
+                throw asJson;
+            }
+            try {
+                return schema.encode(Json.of(text), message);
+            } catch (SchemaException asString) {
+                asJson.addSuppressed(asString);
+                throw asJson;
+            }
+        }
+    }
+}
