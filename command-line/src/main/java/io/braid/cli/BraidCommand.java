@@ -29,6 +29,7 @@ import io.braid.cli.quorum.QuorumCommand;
 import io.braid.cli.quotas.QuotasCommand;
 import io.braid.cli.rehearse.RehearseCommand;
 import io.braid.cli.rules.RulesCommand;
+import io.braid.cli.schemas.SchemasCommand;
 import io.braid.cli.secure.SecureCommand;
 import io.braid.cli.shards.BalancerCommand;
 import io.braid.cli.shards.ShardsCommand;
@@ -146,6 +147,7 @@ final class BraidCommand {
         commands.put("acls", () -> AclsCommand.class);
         commands.put("quotas", () -> QuotasCommand.class);
         commands.put("rules", () -> RulesCommand.class);
+        commands.put("schemas", () -> SchemasCommand.class);
         commands.put("mirror", () -> MirrorCommand.class);
         commands.put("backup", () -> BackupCommand.class);
         commands.put("restore", RestoreCommand::new);
