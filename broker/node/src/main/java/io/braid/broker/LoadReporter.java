@@ -23,32 +23,21 @@ final class LoadReporter implements Component {
 
     private final BrokerContext node;
     private final ShardLoads loads;
-    private final LogDirectories directories;
-    private final List<Volume> volumes;
+    private final LogDisks logDisks;
     private volatile long intervalMs = TICK_MS;
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
     private long sentMs;
 
     LoadReporter(BrokerContext node) {
         this.node = node;
-        this.directories = node.logs();
-        this.volumes = directories.paths().stream().map(Volume::new).toList();
-        this.loads = new ShardLoads(node.shards(), directories);
+this.logDisks = new LogDisks(node.logs());
+        this.loads = new ShardLoads(node.shards(), node.logs());
     }
 
     @Override
     public void schedule(Scheduler scheduler) {
         sentMs = node.runtime().monotonicMs();
         scheduler.every(TICK_MS, this::tick);
-    }
-
-    /** Like df, excludes the reserved blocks from the size. */
-    private LoadReport.Disk disk(Volume volume) {
-        if (directories.failed(volume.directory())) {
-            return new LoadReport.Disk(0, 0);
-        }
-        long usable = volume.usableBytes();
-        return new LoadReport.Disk(volume.usedBytes() + usable, usable);
     }
 
     private void tick() {
@@ -60,7 +49,7 @@ final class LoadReporter implements Component {
             return;
         }
         sentMs = nowMs;
-        List<LoadReport.Disk> disks = volumes.stream().map(this::disk).toList();
+        List<LoadReport.Disk> disks = logDisks.measure();
         sent = node.runtime()
                 .orTimeout(loads.measure(image, nowMs), TimeUnit.SECONDS.toMillis(MEASURE_TIMEOUT_S))
                 .thenCompose(replicas -> node.metadata()

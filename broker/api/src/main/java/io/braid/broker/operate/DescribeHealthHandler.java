@@ -9,6 +9,7 @@ import io.braid.broker.operator.HealthIssue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -17,14 +18,14 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param background reads the metrics, some of which query the file system
  */
-record DescribeHealthHandler(MetadataSource metadata, Supplier<List<HealthIssue>> issues, Executor background)
+record DescribeHealthHandler(MetadataSource metadata, Supplier<List<HealthIssue>> issues, IntSupplier diskPercent, Executor background)
         implements RespondingHandler<DescribeHealthRequest, DescribeHealthResponse> {
 
     @Override
     public CompletableFuture<DescribeHealthResponse> respond(
             Caller caller, short version, DescribeHealthRequest request) {
         long imageVersion = metadata.image().version();
-        return CompletableFuture.supplyAsync(() -> new DescribeHealthResponse(imageVersion, issues.get()), background);
+        return CompletableFuture.supplyAsync(() -> new DescribeHealthResponse(imageVersion, issues.get(), diskPercent.getAsInt()), background);
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * @param minInSync returns min.insync.replicas of a topic
  * @param quorum queries the active controller
  * @param health returns the problems that this broker finds in its metrics
+ * @param diskPercent measures the fullest disk
  * @param gateways the listeners whose clients can reach only this broker
  * @param background a small pool for requests that scan all topics
  */
@@ -42,7 +44,7 @@ public record OperatorHandlers(
         Function<MoveRequest, CompletableFuture<MoveResponse>> copies,
         ToIntBiFunction<ClusterImage, TopicImage> minInSync,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
-        Supplier<List<HealthIssue>> health,
+        Supplier<List<HealthIssue>> health, IntSupplier diskPercent,
         Set<String> gateways,
         Executor background) {
 
@@ -52,7 +54,7 @@ public record OperatorHandlers(
         add(table, OperatorApis.DESCRIBE_MOVES, new DescribeMovesHandler(metadata, authorizer, copies, background));
         add(table, OperatorApis.SHARD_STATS, new ShardStatsHandler(nodeId, shards));
         add(table, OperatorApis.RESTART_CHECK, new RestartCheckHandler(metadata, minInSync, quorum, background));
-        add(table, OperatorApis.DESCRIBE_HEALTH, new DescribeHealthHandler(metadata, health, background));
+        add(table, OperatorApis.DESCRIBE_HEALTH, new DescribeHealthHandler(metadata, health, diskPercent, background));
         add(table, OperatorApis.SUBMIT_COMMAND, new OperatorCommandHandler(metadata, pools));
         table.kafka(ApiKeys.UNREGISTER_BROKER, new UnregisterBrokerHandler(metadata))
                 .kafka(ApiKeys.UPDATE_FEATURES, new UpdateFeaturesHandler(metadata));

@@ -1,5 +1,6 @@
 package io.braid.broker.http.cluster;
 
+import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 final class Brokers {
     private Brokers() {}
 
-    static Stream<Fields> fields(ClusterImage image, Map<Integer, Disk> disks) {
+    static Stream<Fields> fields(ClusterImage image, Map<Integer, Disk> disks, Map<Integer, DescribeHealthResponse> reports) {
         Map<Integer, Integer> led = new HashMap<>();
         Map<Integer, Integer> held = new HashMap<>();
         for (ShardImage shard : image.shards()) {
@@ -34,7 +35,7 @@ final class Brokers {
                     .with("leads", led.getOrDefault(broker.id(), 0))
                     .with("shards", held.getOrDefault(broker.id(), 0))
                     .with("diskUsed", disk.map(one -> one.totalBytes() - one.usableBytes()))
-                    .with("diskTotal", disk.map(Disk::totalBytes));
+                    .with("diskTotal", disk.map(Disk::totalBytes)).with("diskPercent", Optional.ofNullable(reports.get(broker.id())).map(DescribeHealthResponse::diskPercent).filter(percent -> percent >= 0));
         });
     }
 }

@@ -59,7 +59,7 @@ public final class ClusterRoutes {
         return CompletableFuture.allOf(disks, quorum, reports)
                 .thenApply(done -> overview(
                         image,
-                        disks.join(),
+                        Brokers.fields(image, disks.join(), reports.join()),
                         quorum.join(),
                         Health.issues(
                                 image,
@@ -70,7 +70,7 @@ public final class ClusterRoutes {
     }
 
     private Response overview(
-            ClusterImage image, Map<Integer, Disk> disks, DescribeQuorumResponseData quorum, List<HealthIssue> issues) {
+            ClusterImage image, Stream<Fields> brokers, DescribeQuorumResponseData quorum, List<HealthIssue> issues) {
         boolean known = !quorum.topics().isEmpty();
         int leader = known ? Quorum.partition(quorum).leaderId() : -1;
         List<ReplicaState> voters = known ? Quorum.partition(quorum).currentVoters() : List.of();
@@ -84,7 +84,7 @@ public final class ClusterRoutes {
                 .with("topics", image.topicCount())
                 .with("partitions", image.partitionCount())
                 .withAll(internalCounts(image))
-                .with("brokers", Brokers.fields(image, disks))
+                .with("brokers", brokers)
                 .with("controller", controller)
                 .with("rates", rates())
                 .with("attention", issues.stream().map(HealthIssues::fields)));
@@ -131,7 +131,7 @@ public final class ClusterRoutes {
         cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         return Disk.all(call.client(), image)
-                .thenApply(disks -> Response.json(Fields.of("brokers", Brokers.fields(image, disks))));
+                .thenCombine(Health.reports(call.client(), image, cluster.nodeId()), (disks, reports) -> Response.json(Fields.of("brokers", Brokers.fields(image, disks, reports))));
     }
 
     private CompletableFuture<Response> configuration(Call call) {
