@@ -21,6 +21,7 @@ import io.braid.broker.http.api.HttpAuthenticator;
 import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Router;
+import io.braid.broker.http.api.TimeRoute;
 import io.braid.broker.http.cluster.BalancerRoutes;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
@@ -31,6 +32,7 @@ import io.braid.broker.http.queue.WorkerRoutes;
 import io.braid.broker.http.record.RecordRoutes;
 import io.braid.broker.http.record.RecordSchemas;
 import io.braid.broker.http.registry.RegistryRoutes;
+import io.braid.broker.http.registry.SubjectList;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
@@ -107,6 +109,8 @@ final class HttpInterface {
             RecordSchemas schemas) {
         List<Route> routes = new ArrayList<>();
         routes.add(OpenApiFile.route());
+        routes.add(TimeRoute.route());
+        routes.add(new SubjectList(cluster).route());
         routes.addAll(new ClusterRoutes(cluster, history, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
         routes.addAll(new QueueRoutes(cluster).routes());

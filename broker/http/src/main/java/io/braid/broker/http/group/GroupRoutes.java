@@ -6,6 +6,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.OffsetSpec;
@@ -55,7 +56,7 @@ public final class GroupRoutes {
                         "limit"),
                 Route.get("/v1/groups/{group}", this::view, "recent", "after", "limit"),
                 Route.delete("/v1/groups/{group}", this::delete),
-                Route.post("/v1/groups/{group}/offsets", this::reset));
+                Route.post("/v1/groups/{group}/offsets", this::reset, DryRun.PARAMETER));
     }
 
     private CompletableFuture<Response> view(Call call) {
@@ -130,7 +131,7 @@ public final class GroupRoutes {
                         partitions,
                         "to",
                         body.get("to").asText())
-                .thenCompose(offsets -> commit(call, topic, offsets)
+                .thenCompose(offsets -> DryRun.isRequested(call) ? ResetEstimate.of(call, cluster.image(), topic, offsets).thenApply(DryRun::toResponse) : commit(call, topic, offsets)
                         .thenApply(
                                 done -> Response.json(Fields.of("topic", name).with("committed", offsets))));
     }

@@ -36,12 +36,13 @@ final class RecordDecoder {
     private final NodeRuntime runtime;
     private final Optional<SchemaDecoder> registry;
     private final Executor threads;
+private final RecordDisplay display;
     private long scanUntilNs;
 
-    private RecordDecoder(NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads) {
+    private RecordDecoder(NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads, RecordDisplay display) {
         this.runtime = runtime;
         this.registry = registry;
-        this.threads = threads;
+        this.threads = threads; this.display = display;
     }
 
     /** Creates a decoder, which does nothing if the request turns decoding off. */
@@ -51,7 +52,7 @@ final class RecordDecoder {
         return new RecordDecoder(
                 call.client().runtime(),
                 wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty(),
-                call.client().executor());
+                call.client().executor(), RecordDisplay.of(call.query()));
     }
 
     /**
@@ -110,6 +111,8 @@ final class RecordDecoder {
     boolean hasTime() {
         return active().isEmpty() || runtime.nowNs() - scanUntilNs < 0;
     }
+
+RecordDisplay display() { return display; }
 
     /** Returns the decoded key, or empty if it names no schema. */
     Optional<Decoded> key(Record record) {

@@ -42,7 +42,7 @@ record RecordQuery(
             "limit",
             "maxBytes",
             "maxValue",
-            "lastEventId",
+            "lastEventId", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD,
             RecordDecoder.PARAMETER);
 
     /** The limit for partitions that one read fetches by offset. A larger selection is scanned. */

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param value empty for a null value; may be truncated
  * @param sizeBytes the size of the complete record
  * @param decodedKey empty unless the key was decoded with a schema, or could not be; likewise {@code decodedValue}
+ * @param displayKey empty unless {@link RecordDisplay} converted the key; likewise {@code displayValue}
  */
 record StoredRecord(
         int partition,
@@ -22,7 +23,7 @@ record StoredRecord(
         List<Header> headers,
         int sizeBytes,
         Optional<Decoded> decodedKey,
-        Optional<Decoded> decodedValue) {
+        Optional<Decoded> decodedValue, Optional<Bytes> displayKey, Optional<Bytes> displayValue) {
 
     /** Creates a record that is not decoded. */
     StoredRecord(
@@ -33,7 +34,7 @@ record StoredRecord(
             Optional<Bytes> value,
             List<Header> headers,
             int sizeBytes) {
-        this(partition, offset, timestampMs, key, value, headers, sizeBytes, Optional.empty(), Optional.empty());
+        this(partition, offset, timestampMs, key, value, headers, sizeBytes, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Creates a placeholder for records that are too large to return. */
@@ -91,6 +92,7 @@ record StoredRecord(
     int heldBytes() {
         int bytes =
                 200 + key.map(Bytes::size).orElse(0) + value.map(Bytes::size).orElse(0);
+bytes += displayKey.map(Bytes::size).orElse(0) + displayValue.map(Bytes::size).orElse(0);
         bytes += 2
                 * (decodedKey.map(Decoded::chars).orElse(0)
                         + decodedValue.map(Decoded::chars).orElse(0));

@@ -24,7 +24,7 @@ enum ValueFormat {
     BASE64;
 
     /** Parsers without a shared table of field names, which would retain the names found in records. */
-    private static final JsonFactory PARSERS = JsonFactory.builder()
+    static final JsonFactory PARSERS = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 

@@ -10,18 +10,23 @@ import io.braid.broker.handler.PageCollector;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.broker.operations.DeletionEstimates.Sample;
+import io.braid.broker.operations.Estimate;
 import io.braid.image.ClusterImage;
 import io.braid.image.PrefixRules.Rule;
+import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -38,8 +43,8 @@ public final class RuleRoutes {
     public List<Route> routes() {
         return List.of(
                 Route.get("/v1/rules", this::list, "contains", "after", "limit"),
-                Route.patch("/v1/rules/{rule}", this::alter),
-                Route.delete("/v1/rules/{rule}", this::delete));
+                Route.patch("/v1/rules/{rule}", this::alter, DryRun.PARAMETER),
+                Route.delete("/v1/rules/{rule}", this::delete, DryRun.PARAMETER));
     }
 
     /** Lists the rules that the caller may read with DescribeConfigs. */
@@ -72,25 +77,41 @@ public final class RuleRoutes {
             }
             call.checkPreconditions(
                     "rule " + call.path("rule"), !settings(prefix).isEmpty());
-            return set(call, settings);
+            return set(call, prefix, settings);
         });
     }
 
     private CompletableFuture<Response> delete(Call call) {
-        Map<String, String> settings = settings(authorizedPrefix(call));
+        String prefix = authorizedPrefix(call); Map<String, String> settings = settings(prefix);
         if (settings.isEmpty()) {
             throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "rule " + call.path("rule") + " does not exist");
         }
         call.checkPreconditions("rule " + call.path("rule"), true);
         ObjectNode deletions = JsonNodeFactory.instance.objectNode();
         settings.keySet().forEach(deletions::putNull);
-        return set(call, deletions.properties());
+        return set(call, prefix, deletions.properties());
     }
 
-    private static CompletableFuture<Response> set(Call call, Iterable<Map.Entry<String, JsonNode>> settings) {
+    private CompletableFuture<Response> set(Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
+if (DryRun.isRequested(call)) { return estimate(call, prefix, settings).thenApply(DryRun::toResponse); }
         return Settings.alter(call, ConfigResource.Type.TOPIC, call.path("rule"), settings)
                 .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
     }
+
+/** Reveals nothing about topics that are hidden from the caller, not even their number. */
+private CompletableFuture<Estimate> estimate(Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
+boolean seesAll = cluster.authorizer().quietly().allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, prefix);
+return Settings.estimate(call, call.path("rule"), settings, sample(seesAll ? cluster.image().topicsWithPrefix(prefix) : List.of()))
+.thenApply(estimate -> seesAll ? estimate : new Estimate(0, true, "may delete records; an estimate requires DESCRIBE permission on the prefix"));
+}
+
+/** Selects evenly spaced topics, so that the cost does not depend on their number. */
+private static Sample sample(List<TopicImage> topics) {
+int count = Math.min(topics.size(), Sample.MAX_PARTITIONS);
+List<Map.Entry<String, Integer>> selected = LongStream.range(0, count).mapToObj(i -> topics.get((int) (i * topics.size() / count))).filter(topic -> !topic.internal()).map(topic -> Map.entry(topic.name(), topic.partitionCount())).toList();
+long partitions = selected.stream().mapToLong(Map.Entry::getValue).sum();
+return Sample.of(selected.stream(), partitions * topics.size() / Math.max(1, count));
+}
 
     private Map<String, String> settings(String prefix) {
         return cluster.image().config(ClusterImage.PREFIX_RULE_RESOURCE, prefix);

@@ -5,9 +5,14 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.operations.ConfigQuery;
+import io.braid.broker.operations.DeletionEstimates.Sample;
+import io.braid.broker.operations.Estimate;
 import io.braid.protocol.json.Fields;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,9 +85,24 @@ public final class Settings {
         return settings.properties();
     }
 
+/** Validates a change to a topic or rule, and estimates its effect without applying it. */
+static CompletableFuture<Estimate> estimate(Call call, String name, Iterable<Map.Entry<String, JsonNode>> settings, Sample sample) {
+if (!settings.iterator().hasNext()) { return CompletableFuture.completedFuture(Estimate.NONE); }
+Map<String, String> set = new HashMap<>();
+List<String> deleted = new ArrayList<>();
+for (Map.Entry<String, JsonNode> setting : settings) {
+if (setting.getValue().isNull()) { deleted.add(setting.getKey()); } else { set.put(setting.getKey(), setting.getValue().asText()); }
+}
+return alter(call, ConfigResource.Type.TOPIC, name, settings, true).thenCompose(valid -> DryRun.estimates(call).ofSettings(name, set, deleted, sample));
+}
+
     /** Alters the configuration. A null value deletes the override. */
     public static CompletableFuture<Void> alter(
             Call call, ConfigResource.Type type, String name, Iterable<Map.Entry<String, JsonNode>> settings) {
+return alter(call, type, name, settings, false);
+}
+
+private static CompletableFuture<Void> alter(Call call, ConfigResource.Type type, String name, Iterable<Map.Entry<String, JsonNode>> settings, boolean validateOnly) {
         AlterConfigsResource resource =
                 new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
         for (Map.Entry<String, JsonNode> setting : settings) {
@@ -93,7 +113,7 @@ public final class Settings {
                             .setConfigOperation((delete ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())
                             .setValue(delete ? null : setting.getValue().asText()));
         }
-        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
         request.resources().add(resource);
         return call.client()
                 .request(request, ALTER_VERSION, IncrementalAlterConfigsResponseData.class)

@@ -6,8 +6,10 @@ import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -151,6 +153,9 @@ final class TopicChanges {
         CompletableFuture<?> grown = partitions == USE_DEFAULT || partitions == topic.partitionCount()
                 ? CompletableFuture.completedFuture(null)
                 : grow(call, topic.name(), partitions);
+if (DryRun.isRequested(call)) {
+return grown.thenCompose(valid -> Settings.estimate(call, topic.name(), settings, Sample.of(topic.name(), topic.partitionCount()))).thenApply(DryRun::toResponse);
+}
         return grown.thenCompose(done -> settings.iterator().hasNext()
                         ? Settings.alter(call, ConfigResource.Type.TOPIC, topic.name(), settings)
                         : CompletableFuture.completedFuture(null))
@@ -158,7 +163,7 @@ final class TopicChanges {
     }
 
     private static CompletableFuture<Void> grow(Call call, String topic, int partitions) {
-        CreatePartitionsRequestData request = new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS);
+        CreatePartitionsRequestData request = new CreatePartitionsRequestData().setValidateOnly(DryRun.isRequested(call)).setTimeoutMs(TIMEOUT_MS);
         request.topics()
                 .add(new CreatePartitionsTopic()
                         .setName(topic)

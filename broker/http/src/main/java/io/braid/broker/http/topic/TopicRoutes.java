@@ -3,6 +3,7 @@ package io.braid.broker.http.topic;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
@@ -47,10 +48,10 @@ public final class TopicRoutes {
                         "separator"),
                 Route.post("/v1/topics", changes::create),
                 Route.get("/v1/topics/{topic}", this::topic),
-                Route.patch("/v1/topics/{topic}", changes::alter),
+                Route.patch("/v1/topics/{topic}", changes::alter, DryRun.PARAMETER),
                 Route.delete("/v1/topics/{topic}", changes::delete),
                 Route.delete(
-                        "/v1/topics/{topic}/records", call -> TrimRoute.delete(cluster, call), "before", "partition"),
+                        "/v1/topics/{topic}/records", call -> TrimRoute.delete(cluster, call), "before", "partition", DryRun.PARAMETER),
                 Route.get(
                         "/v1/topics/{topic}/partitions",
                         call -> PartitionList.page(cluster, call),

@@ -4,17 +4,20 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.OffsetSpec;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,10 +54,14 @@ final class TrimRoute {
         return TopicChanges.checkPreconditions(call, topic)
                 .thenCompose(passed ->
                         OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before))
-                .thenCompose(offsets ->
-                        new PartitionOperations(call.client()).deleteRecords(topic.name(), offsets, TIMEOUT_MS))
-                .thenApply(response -> toResponse(topic.name(), response));
-    }
+.thenCompose(offsets -> DryRun.isRequested(call) ? estimate(call, topic.name(), offsets) : new PartitionOperations(call.client()).deleteRecords(topic.name(), offsets, TIMEOUT_MS).thenApply(response -> toResponse(topic.name(), response)));
+}
+
+private static CompletableFuture<Response> estimate(Call call, String topic, Map<Integer, Long> offsets) {
+Map<TopicPartition, Long> before = new HashMap<>();
+offsets.forEach((partition, offset) -> before.put(new TopicPartition(topic, partition), offset));
+return DryRun.estimates(call).ofTrim(before).thenApply(DryRun::toResponse);
+}
 
     private static List<Integer> partitions(Call call, TopicImage topic) {
         int selected = call.query().number("partition", -1, 0, Integer.MAX_VALUE);
