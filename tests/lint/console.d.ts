@@ -44,6 +44,33 @@ declare namespace Api {
     scanned?: number;
   }
 
+  interface Time {
+    time: number;
+  }
+
+  interface Effect {
+    destructive: boolean;
+    text: string;
+  }
+
+  type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+
+  interface SubjectEntry {
+    subject: string;
+    version: number;
+    id: number;
+    schemaType?: SchemaType;
+  }
+
+  interface SubjectPage extends Page {
+    subjects: SubjectEntry[];
+  }
+
+  interface SchemaVersion extends SubjectEntry {
+    schema: string;
+    references?: { name: string; subject: string; version: number }[];
+  }
+
   interface Balancer {
     mode: string;
     state: string;
@@ -148,6 +175,7 @@ declare namespace Api {
     shards: number;
     diskUsed?: number;
     diskTotal?: number;
+    diskPercent?: number;
   }
 
   interface HealthIssue {
@@ -269,6 +297,8 @@ declare namespace Api {
   }
 
   interface TopicRecord extends Position {
+    displayKey?: Value;
+    displayValue?: Value;
     decodedKey?: Decoded;
     decodedValue?: Decoded;
     timestamp: number;

@@ -13,6 +13,8 @@ import { Groups } from './pages/groups.js';
 import { Group } from './pages/group.js';
 import { Queue, Queues } from './pages/queues.js';
 import { Transaction, Transactions } from './pages/transactions.js';
+import { Schemas } from './pages/schemas.js';
+import { Subject } from './pages/subject.js';
 import { Rules } from './pages/rules.js';
 import { Mirror, Mirrors } from './pages/mirrors.js';
 import { Access } from './pages/access.js';
@@ -28,6 +30,7 @@ const SECTIONS = [
   ['Topics', ['topics']],
   ['Groups', ['groups']],
   ['Queues', ['queues']],
+  ['Schemas', ['schemas']],
   ['Transactions', ['transactions']],
   ['Rules', ['rules']],
   ['Mirrors', ['mirrors']],
@@ -50,6 +53,8 @@ function page({ parts, query }) {
       return name === undefined ? Groups({ query }) : Group({ key: name, id: name, query });
     case 'queues':
       return name === undefined ? Queues({ query }) : Queue({ key: name, id: name, tab: parts[2], query });
+    case 'schemas':
+      return name === undefined ? Schemas({ query }) : Subject({ key: name, name, query });
     case 'transactions':
       return name === undefined ? Transactions({ query }) : Transaction({ key: name, id: name });
     case 'rules':

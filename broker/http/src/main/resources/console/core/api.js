@@ -84,7 +84,7 @@ export async function call(method, path, { body, headers, signal } = {}) {
   setReachable(true);
   const json = parseJson(text);
   if (!response.ok) {
-    throw new Failure(sentence(json?.error?.message ?? `The node responded with status ${response.status}.`), response.status);
+    throw new Failure(sentence(json?.error?.message ?? json?.message ?? `The node responded with status ${response.status}.`), response.status);
   }
   return json;
 }

@@ -1,4 +1,4 @@
-/** Converts configuration values between their numbers and text such as "7 days" or "1 GiB". Pure. */
+/** Formats configuration values as text such as "7 days" or "1 GiB". Only the node parses such text. Pure. */
 import { bytes, duration } from './format.js';
 
 /** @type {[name: string, size: number][]} */
@@ -6,9 +6,6 @@ const TIMES = [['day', 86_400_000], ['hour', 3_600_000], ['minute', 60_000], ['s
 
 /** @type {Record<string, number>} */
 const TIME_SUFFIXES = { ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 };
-
-/** @type {Record<string, number>} */
-const TIME_INPUTS = { ms: 1, s: 1000, sec: 1000, second: 1000, m: 60_000, min: 60_000, minute: 60_000, h: 3_600_000, hour: 3_600_000, d: 86_400_000, day: 86_400_000 };
 
 const UNLIMITED = 2 ** 63 - 2 ** 12; // Long.MAX_VALUE, with a margin for rounding
 
@@ -52,21 +49,4 @@ export function withUnit(key, value) {
     return undefined;
   }
   return unit.kind === 'time' ? timeText(number * unit.ms) : bytes(number).replace('.0 ', ' ') + unit.per;
-}
-
-/**
- * Converts input such as "7 days", "7d", "5 MB" or "1 GiB" to the number that a key expects. Returns any other input unchanged.
- * @param {string} key
- * @param {string} text
- */
-export function withoutUnit(key, text) {
-  const unit = unitOf(key);
-  const [, number, name] = /^(\d+(?:\.\d+)?)\s*([a-z]+)(?:\/s)?$/.exec(text.trim().toLowerCase()) ?? [];
-  if (!unit || !name) {
-    return text;
-  }
-  const [, prefix, binary] = /^(?:([kmgtp])(i?))?b$/.exec(name) ?? [];
-  const size = name === 'b' ? 1 : (binary ? 1024 : 1000) ** (prefix ? 'kmgtp'.indexOf(prefix) + 1 : NaN);
-  const value = Number(number) * (unit.kind === 'size' ? size : (TIME_INPUTS[name] ?? TIME_INPUTS[name.replace(/s$/, '')]) / unit.ms);
-  return Number.isSafeInteger(Math.round(value)) && (unit.kind === 'size' || Number.isInteger(value)) ? String(Math.round(value)) : text;
 }

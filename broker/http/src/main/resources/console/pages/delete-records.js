@@ -1,6 +1,6 @@
 /** The form that deletes the oldest records of a topic, or all of them. */
 import { p, strong } from '../core/elements.js';
-import { call, url } from '../core/api.js';
+import { callConfirmed } from '../parts/effect.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
 import { PositionFields, positionOf } from '../parts/position-fields.js';
@@ -9,15 +9,16 @@ import { PositionFields, positionOf } from '../parts/position-fields.js';
 export const DeleteRecords = ({ topic, onDeleted, onClose }) =>
   FormDialog(
     {
-      title: 'Delete records?',
-      label: 'Delete records',
-      danger: true,
+      title: 'Delete records',
+      label: 'Continue',
       onClose,
       onSubmit: async (fields) => {
-        await call('DELETE', url(['topics', topic.name, 'records'], { before: positionOf(fields), partition: fields.partition }));
-        toast('The records were deleted.');
-        onDeleted();
-        onClose();
+        const query = { before: await positionOf(fields), partition: fields.partition };
+        if (await callConfirmed('DELETE', ['topics', topic.name, 'records'], { action: 'Delete records', subject: topic.name, query })) {
+          toast('The records were deleted.');
+          onDeleted();
+          onClose();
+        }
       },
     },
     p(strong({ class: 'name' }, topic.name)),

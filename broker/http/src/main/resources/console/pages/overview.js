@@ -55,18 +55,19 @@ const Health = ({ issues }) =>
 /** @type {(name: string, value: string, href?: string) => Ui.Node} */
 const figure = (name, value, href) => div({ class: 'figure' }, span({ class: 'value' }, value), href ? a({ href }, name) : span(name));
 
-/** @param {Api.Broker} broker */
-const diskUsage = ({ diskUsed, diskTotal }) =>
-  diskUsed !== undefined && diskTotal
-    ? div(
-        { class: 'disk' },
-        div(
-          { class: `bar ${diskUsed / diskTotal > 0.85 ? 'full' : ''}`, 'aria-hidden': 'true' },
-          div({ style: { width: `${Math.min(100, (100 * diskUsed) / diskTotal)}%` } }),
-        ),
-        `${bytes(diskUsed)} of ${bytes(diskTotal)}`,
-      )
-    : bytes(diskUsed);
+/**
+ * Omits the total, because `diskUsed` and `diskTotal` include the blocks that the file system reserves.
+ * @param {Api.Broker} broker
+ */
+const diskUsage = ({ diskUsed = 0, diskTotal, diskPercent }) =>
+  div(
+    { class: 'disk' },
+    diskPercent !== undefined && [
+      div({ class: `bar ${diskPercent > 85 ? 'full' : ''}`, 'aria-hidden': 'true' }, div({ style: { width: `${diskPercent}%` } })),
+      span({ title: 'The fullest disk of the broker' }, `${diskPercent}% used`),
+    ],
+    span({ class: 'hint' }, diskTotal ? `${bytes(diskTotal - diskUsed)} free` : '–'),
+  );
 
 const STATES = { up: 'Online', fenced: 'Fenced', draining: 'Draining' };
 
@@ -84,7 +85,7 @@ export const Brokers = ({ brokers }) =>
       { title: 'Leaders', kind: 'number', sort: ({ leads }) => leads, cell: ({ leads }) => count(leads) },
       { title: 'Shard replicas', kind: 'number wide', cell: ({ shards }) => count(shards) },
       { title: 'Rack', kind: 'wide', cell: ({ rack }) => rack || '–' },
-      { title: 'Disk', sort: ({ diskUsed }) => diskUsed, cell: diskUsage },
+      { title: 'Disk', sort: ({ diskPercent }) => diskPercent, cell: diskUsage },
     ],
   });
 

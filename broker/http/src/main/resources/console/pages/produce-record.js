@@ -4,6 +4,7 @@ import { link } from '../core/router.js';
 import { call, Failure, toFailure, url } from '../core/api.js';
 import { optionalNumber } from '../core/form.js';
 import { FormDialog } from '../parts/dialog.js';
+import { EncodingFields, useTopicSchemas } from '../parts/topic-schemas.js';
 
 /**
  * Parses lines of the form `name: value`.
@@ -31,11 +32,12 @@ function jsonWarning(text) {
     JSON.parse(text);
     return undefined;
   } catch (error) {
-    return `The value looks like JSON but is not valid: ${toFailure(error).message}. You can still produce it.`;
+    return `The value looks like JSON but is not valid: ${toFailure(error).message}. You can produce it only without a schema.`;
   }
 }
 
 export const ProduceRecord = component((/** @type {{ topic: Api.Topic, onProduced: () => void, onClose: () => void }} */ { topic, onProduced, onClose }) => {
+  const schemas = useTopicSchemas(topic.name);
   const [value, setValue] = useState('');
   const [tombstone, setTombstone] = useState(false);
   const [produced, setProduced] = useState(/** @type {Api.Position | undefined} */ (undefined));
@@ -48,16 +50,23 @@ export const ProduceRecord = component((/** @type {{ topic: Api.Topic, onProduce
       headers: parseHeaders(fields.headers),
       partition: optionalNumber(fields.partition),
     };
+    // An unchecked box has no field. Without a box, the node selects the encoding.
+    const { keySchema = schemas.key && 'none', valueSchema = schemas.value && 'none', keyMessage, valueMessage } = fields;
     /** @type {{ records: Api.Position[] }} */
-    const { records } = await call('POST', url(['topics', topic.name, 'records']), { body });
+    const { records } = await call('POST', url(['topics', topic.name, 'records'], { keySchema, valueSchema, keyMessage, valueMessage }), { body });
     setProduced(records[0]);
     onProduced();
   };
+  if (schemas.loading) {
+    return undefined;
+  }
   const warning = !tombstone && jsonWarning(value);
   return FormDialog(
     { title: `Produce to ${topic.name}`, label: 'Produce', onSubmit: produce, onClose },
     label('Key', input({ name: 'key', placeholder: 'null', spellcheck: false, autocomplete: 'off' })),
+    EncodingFields('key', schemas.key),
     label('Value', textarea({ rows: 8, value, disabled: tombstone, spellcheck: false, onInput: (event) => setValue(event.currentTarget.value) })),
+    !tombstone && EncodingFields('value', schemas.value),
     warning && p({ class: 'hint' }, warning),
     label(
       { class: 'check' },

@@ -165,7 +165,9 @@ const QueueSettings = component((/** @type {{ id: string, query: Ui.Query }} */ 
   const path = url(['queues', id, 'settings']);
   /** @type {Loaded<{ settings: Api.Setting[] }>} */
   const current = useLoad(path);
-  return loaded(current, ({ settings }) => EditableSettings({ name: id, source: 'group', path, settings, query, reload: current.reload }));
+  /** @param {object} settings */
+  const alter = (settings) => call('PATCH', path, { body: { settings } }).then(() => true);
+  return loaded(current, ({ settings }) => EditableSettings({ name: id, source: 'group', alter, settings, query, reload: current.reload }));
 });
 
 /** @type {(queue: Api.Queue, reload: () => void) => Ui.Child} */

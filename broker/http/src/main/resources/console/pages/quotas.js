@@ -1,7 +1,7 @@
 /** The quotas of users, client ids, addresses and topic prefixes, with a form that sets them. */
 import { button, component, div, input, label, option, p, select, span, strong, useState } from '../core/elements.js';
 import { call, Failure, url } from '../core/api.js';
-import { withoutUnit, withUnit } from '../core/units.js';
+import { withUnit } from '../core/units.js';
 import { Confirmation } from '../parts/confirmation.js';
 import { FormDialog } from '../parts/dialog.js';
 import { FilterBar, FilterField, List, RowButton, useList } from '../parts/list.js';
@@ -47,14 +47,11 @@ const Limits = ({ limits, usage = {} }) =>
     div(span({ class: 'hint' }, LIMITS[key] ?? key, ' '), key in usage && `${amount(key, usage[key])} of `, strong(amount(key, limit))),
   );
 
-/** @type {(key: string, text: string) => number | null} */
-function parseLimit(key, text) {
-  const limit = text.trim() === '' ? null : Number(withoutUnit(key, text));
-  if (limit !== null && !Number.isFinite(limit)) {
-    throw new Failure(`${LIMITS[key]}: “${text}” is not a valid limit. Enter a number${key.includes('byte') ? ', or a size such as 5 MiB' : ''}.`, 400);
-  }
-  return limit;
-}
+/**
+ * The API accepts a number, a string with a unit, or null for no limit.
+ * @param {string} text
+ */
+const limitOf = (text) => (text && Number.isFinite(Number(text)) ? Number(text) : text || null);
 
 /** `quota` is undefined for a new entity, whose empty fields leave any existing quotas unchanged. */
 const SetQuotas = component((/** @type {{ quota?: Api.Quota, reload: () => void, onClose: () => void }} */ { quota, reload, onClose }) => {
@@ -63,7 +60,7 @@ const SetQuotas = component((/** @type {{ quota?: Api.Quota, reload: () => void,
   /** @param {Record<string, string>} fields */
   const save = async (fields) => {
     const entity = quota?.entity ?? Object.fromEntries(types.filter((type) => fields[type]).map((type) => [type, fields[type] === '*' ? null : fields[type]]));
-    const limits = Object.fromEntries(keys.map((key) => [key, parseLimit(key, fields[key])]).filter(([, limit]) => quota || limit !== null));
+    const limits = Object.fromEntries(keys.map((key) => [key, limitOf(fields[key].trim())]).filter(([, limit]) => quota || limit !== null));
     if (Object.keys(entity).length === 0 || Object.keys(limits).length === 0) {
       throw new Failure('Enter a name and at least one limit.', 400);
     }

@@ -18,7 +18,7 @@ const PAGE_SIZE = 50;
 const MAX_PREVIEW_BYTES = 600;
 
 /** @param {Ui.Query} query */
-const toApiParams = ({ partition, from, key, value, header }) => ({ partition, from, key, value, header, as: 'text', maxValue: MAX_PREVIEW_BYTES });
+const toApiParams = ({ partition, from, key, keyAs, value, header }) => ({ partition, from, key, keyAs, value, header, payload: true, as: 'text', maxValue: MAX_PREVIEW_BYTES });
 
 /** @param {Ui.Query} query */
 const isFiltered = ({ key, value, header }) => Boolean(key || value || header);
@@ -68,6 +68,6 @@ export const Records = component((/** @type {{ topic: Api.Topic, query: Ui.Query
     state.from
       ? RecordPage({ topic, query: state, hrefOf })
       : Tail({ key: `tail ${JSON.stringify(state)}`, topic, query: { ...toApiParams(state), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
-    record && RecordDialog({ topic: topic.name, position: record, onClose: () => close(link(parts, state)) }),
+    record && RecordDialog({ topic: topic.name, position: record, keyAs: state.keyAs, onClose: () => close(link(parts, state)) }),
   ];
 });

@@ -1,8 +1,8 @@
 /** The form that resets the committed offsets of a consumer group. */
 import { input, label, option, p, select } from '../core/elements.js';
-import { call, url } from '../core/api.js';
 import { optionalNumber } from '../core/form.js';
 import { plural } from '../core/format.js';
+import { callConfirmed } from '../parts/effect.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
 import { PositionFields, positionOf } from '../parts/position-fields.js';
@@ -15,10 +15,12 @@ export function ResetOffsets({ group, reload, onClose }) {
   /** @param {Record<string, string>} fields */
   const reset = async (fields) => {
     const topic = fields.topic.trim();
-    await call('POST', url(['groups', group.id, 'offsets']), { body: { to: positionOf(fields), topic, partition: optionalNumber(fields.partition) } });
-    toast(`The offsets of ${group.id} in ${topic} were reset.`);
-    reload();
-    onClose();
+    const body = { to: await positionOf(fields), topic, partition: optionalNumber(fields.partition) };
+    if (await callConfirmed('POST', ['groups', group.id, 'offsets'], { action: 'Reset offsets', subject: `${group.id} in ${topic}`, body })) {
+      toast(`The offsets of ${group.id} in ${topic} were reset.`);
+      reload();
+      onClose();
+    }
   };
   return FormDialog(
     { title: 'Reset offsets', label: 'Reset', onSubmit: reset, onClose },

@@ -1,9 +1,8 @@
 /** The prefix rules, with a form that creates and changes them. */
 import { a, button, component, div, h1, input, label, p, span, strong, textarea, useState } from '../core/elements.js';
 import { link } from '../core/router.js';
-import { call, url } from '../core/api.js';
 import { withUnit } from '../core/units.js';
-import { Confirmation } from '../parts/confirmation.js';
+import { callConfirmed } from '../parts/effect.js';
 import { FormDialog } from '../parts/dialog.js';
 import { FilterBar, FilterField, List, RowButton, useList } from '../parts/list.js';
 import { parseSettings } from '../parts/settings.js';
@@ -22,10 +21,11 @@ function SetRule({ rule, reload, onClose }) {
   const save = async (fields) => {
     const name = rule?.name ?? `${fields.prefix.trim().replace(/\*$/, '')}*`;
     const settings = { ...Object.fromEntries(current.map(([key]) => [key, null])), ...parseSettings(fields.settings) };
-    await call('PATCH', url(['rules', name]), { body: { settings } });
-    toast(`The rule ${name} was saved.`);
-    reload();
-    onClose();
+    if (await callConfirmed('PATCH', ['rules', name], { action: 'Save rule', subject: name, body: { settings } })) {
+      toast(`The rule ${name} was saved.`);
+      reload();
+      onClose();
+    }
   };
   const lines = current.map(([key, value]) => `${key}=${value}`).join('\n');
   return FormDialog(
@@ -44,7 +44,13 @@ export const Rules = component((/** @type {{ query: Ui.Query }} */ { query: { co
   /** @type {Loaded<Api.RulePage>} */
   const list = useList(['rules'], { contains });
   const [editing, setEditing] = useState(/** @type {{ rule?: Api.Rule } | undefined} */ (undefined));
-  const [deleting, setDeleting] = useState('');
+  /** @param {string} name */
+  const remove = async (name) => {
+    if (await callConfirmed('DELETE', ['rules', name], { action: 'Delete rule', subject: name })) {
+      toast(`The rule ${name} was deleted.`);
+      list.reload();
+    }
+  };
   return [
     div({ class: 'title' }, h1({ tabIndex: -1 }, 'Rules'), button({ type: 'button', class: 'primary', onClick: () => setEditing({}) }, 'Create rule')),
     p({ class: 'hint' }, "A rule applies settings to all topics with a name prefix. A topic's own setting takes precedence, then the longest prefix."),
@@ -61,22 +67,17 @@ export const Rules = component((/** @type {{ query: Ui.Query }} */ { query: { co
         columns: [
           { title: 'Topics', kind: 'name', sort: ({ name }) => name, cell: ({ name, prefix }) => a({ href: link(['topics'], { prefix }) }, name) },
           { title: 'Settings', kind: 'name', cell: Settings },
-          { title: '', kind: 'number', cell: (rule) => [RowButton('Edit', rule.name, () => setEditing({ rule })), RowButton('Delete', rule.name, () => setDeleting(rule.name))] },
+          {
+            title: '',
+            kind: 'number',
+            cell: (rule) => [
+              RowButton('Edit', rule.name, () => setEditing({ rule })),
+              RowButton('Delete', rule.name, () => remove(rule.name).catch((failure) => toast(failure.message))),
+            ],
+          },
         ],
       }),
     ),
     editing && SetRule({ ...editing, reload: list.reload, onClose: () => setEditing(undefined) }),
-    deleting &&
-      Confirmation({
-        action: 'Delete rule',
-        subject: deleting,
-        effect: "The rule's topics then use shorter prefixes or the defaults. If their retention is shorter, older records are deleted.",
-        run: async () => {
-          await call('DELETE', url(['rules', deleting]));
-          list.reload();
-          return `The rule ${deleting} was deleted.`;
-        },
-        onClose: () => setDeleting(''),
-      }),
   ];
 });

@@ -8,6 +8,8 @@ import { withUnit } from '../core/units.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
 import { CopyButton, loaded } from '../parts/states.js';
+import { fact } from '../parts/figures.js';
+import { SchemaFact, useTopicSchemas } from '../parts/topic-schemas.js';
 import { Acls } from './acls.js';
 import { DeleteRecords } from './delete-records.js';
 import { Records } from './records.js';
@@ -51,9 +53,6 @@ const DeleteTopic = ({ topic, onClose }) =>
     ),
   );
 
-/** @type {(name: string, value: string) => Ui.Node} */
-const fact = (name, value) => span({ class: 'fact' }, name, ' ', strong(value));
-
 /** @param {Api.Topic} topic */
 function Retention({ settings }) {
   /** @param {string} key */
@@ -63,8 +62,8 @@ function Retention({ settings }) {
   return [policy.includes('compact') && fact('Cleanup policy', policy), policy.includes('delete') && fact('Retention', `${limits.join(' or ') || 'Unlimited'}${valueOf('retention.bytes') === '-1' ? '' : ' per partition'}`)];
 }
 
-/** @param {Api.Topic} topic */
-const Facts = (topic) =>
+/** @type {(topic: Api.Topic, schemas: ReturnType<typeof useTopicSchemas>) => Ui.Node} */
+const Facts = (topic, schemas) =>
   p(
     { class: 'facts' },
     topic.internal && span({ class: 'tag' }, 'Internal'),
@@ -74,6 +73,8 @@ const Facts = (topic) =>
     topic.records !== undefined && fact('Records', count(topic.records)),
     topic.bytes !== undefined && fact('Size', bytes(topic.bytes)),
     topic.view === undefined && Retention(topic),
+    SchemaFact('Key schema', schemas.key),
+    SchemaFact('Value schema', schemas.value),
   );
 
 export const Topic = component((/** @type {{ name: string, tab?: string, query: Ui.Query }} */ { name, tab, query }) => {
@@ -82,6 +83,7 @@ export const Topic = component((/** @type {{ name: string, tab?: string, query: 
   const onClose = () => close(link(parts, state));
   /** @type {Loaded<Api.Topic>} */
   const topic = useLoad(url(['topics', name]), REFRESH_MS);
+  const schemas = useTopicSchemas(name);
   const [deletions, setDeletions] = useState(0); // renders the tab again after records were deleted
   // The confirmation states the number of records, which must be current.
   useEffect(() => {
@@ -108,7 +110,7 @@ export const Topic = component((/** @type {{ name: string, tab?: string, query: 
       ),
     ),
     loaded(topic, (data) => [
-      Facts(data),
+      Facts(data, schemas),
       nav(
         { class: 'tabs', 'aria-label': 'Topic sections' },
         TABS.map(([id, title]) =>

@@ -24,7 +24,7 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
     {
       ref,
       class: kind,
-      'aria-labelledby': `${kind}-title`,
+      'aria-label': title,
       onCancel: (event) => {
         event.preventDefault();
         onClose();
@@ -34,7 +34,7 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
     div(
       { class: 'frame' },
       header(
-        h2({ id: `${kind}-title`, tabIndex: -1 }, title),
+        h2({ tabIndex: -1 }, title),
         div({ class: 'actions' }, actions, button({ type: 'button', class: 'quiet', 'aria-label': 'Close', onClick: onClose }, '✕')),
       ),
       children,

@@ -12,6 +12,7 @@ import { CopyButton, loaded } from './states.js';
 
 const MAX_INITIAL_CHARS = 100_000; // longer text renders slowly
 const MAX_DUMP_BYTES = 4096;
+const MAX_DECODED_KEY_CHARS = 400; // a later section has the complete key
 const FORMATS = { avro: 'Avro', protobuf: 'Protobuf', json: 'JSON' };
 
 /**
@@ -88,20 +89,24 @@ function DecodedContent({ title, decoded: { format, schemaId, schemaGuid, conten
     : Content({ title: `${title}, decoded with ${schema}`, content, fileName: `${fileName}.json` });
 }
 
+/** @param {Api.Value} key */
+const Key = (key) => (key && typeof key === 'string' ? span({ dir: 'auto', class: 'name' }, key) : preview(key));
+
 /** `position` has the form `partition:offset`. */
-export const RecordDialog = component((/** @type {{ topic: string, position: string, onClose: () => void }} */ { topic, position, onClose }) => {
+export const RecordDialog = component((/** @type {{ topic: string, position: string, keyAs?: string, onClose: () => void }} */ { topic, position, keyAs, onClose }) => {
   const [partition, offset] = position.split(':');
   /** @type {Loaded<Api.TopicRecord>} */
-  const record = useLoad(url(['topics', topic, 'records', partition, offset], { as: 'text' }));
+  const record = useLoad(url(['topics', topic, 'records', partition, offset], { as: 'text', keyAs, payload: true }));
   const fileName = `${topic}-${partition}-${offset}`;
   return Dialog(
     { title: `Partition ${partition}, offset ${offset}`, onClose, actions: CopyButton({ text: () => location.href, label: 'Copy link' }) },
-    loaded(record, ({ timestamp, key, value, headers, size, decodedKey, decodedValue }) => [
+    loaded(record, ({ timestamp, key, value, headers, size, decodedKey, decodedValue, displayKey, displayValue }) => [
       dl(
         div(dt('Timestamp'), dd(`${day(timestamp)} ${clockMillis(timestamp)}`)),
         div(dt('Size'), dd(bytes(size))),
-        div(dt('Key'), dd(decodedKey?.content ? preview(decodedKey.content) : typeof key === 'string' ? span({ dir: 'auto', class: 'name' }, key || preview(key)) : preview(key))),
+        div(dt('Key'), dd(Key(displayKey ?? decodedKey?.content?.slice(0, MAX_DECODED_KEY_CHARS) ?? key))),
       ),
+      displayValue && Content({ title: 'Payload', content: displayValue, fileName: `${fileName}.json` }),
       decodedValue && DecodedContent({ title: 'Value', decoded: decodedValue, fileName }),
       value === null ? section(h3('Value'), 'Null: this record is a tombstone for its key.') : Content({ title: 'Value', content: value, fileName }),
       headers.length > 0 &&
@@ -109,8 +114,8 @@ export const RecordDialog = component((/** @type {{ topic: string, position: str
           h3('Headers'),
           table(tbody(headers.map((header, index) => tr({ key: index }, th({ scope: 'row', class: 'name', dir: 'auto' }, header.name), td({ class: 'name' }, preview(header.value)))))),
         ),
-      decodedKey && DecodedContent({ title: 'Key', decoded: decodedKey, fileName: `${fileName}-key` }),
-      key !== null && typeof key !== 'string' && Content({ title: 'Key', content: key, fileName: `${fileName}-key` }),
+      decodedKey && !displayKey && DecodedContent({ title: 'Key', decoded: decodedKey, fileName: `${fileName}-key` }),
+      key !== null && (displayKey || typeof key !== 'string') && Content({ title: 'Key', content: key, fileName: `${fileName}-key` }),
     ]),
   );
 });

@@ -87,8 +87,8 @@ export const RecordTable = ({ records, hrefOf, topic }) =>
           td({ class: 'time' }, time({ dateTime: new Date(record.timestamp).toISOString() }, timestamp(record.timestamp))),
           th({ scope: 'row', class: 'position' }, a({ href, title: 'partition:offset' }, position)),
           namesSources(topic) && td({ class: 'key' }, sourceTopic(record)),
-          td({ class: 'key' }, previewDecoded(record.decodedKey, preview(record.key))),
-          td({ class: 'value' }, previewDecoded(record.decodedValue, previewValue(record))),
+          td({ class: 'key' }, record.displayKey ? preview(record.displayKey) : previewDecoded(record.decodedKey, preview(record.key))),
+          td({ class: 'value' }, record.displayValue ? preview(record.displayValue) : previewDecoded(record.decodedValue, previewValue(record))),
         );
       }),
     ),

@@ -2,7 +2,7 @@
 import { a, code, component, div, p, small, strong } from '../core/elements.js';
 import { link } from '../core/router.js';
 import { Failure } from '../core/api.js';
-import { withoutUnit, withUnit } from '../core/units.js';
+import { withUnit } from '../core/units.js';
 import { FilterBar, FilterCheckbox, FilterField } from './list.js';
 import { Empty } from './states.js';
 import { Table } from './table.js';
@@ -56,7 +56,7 @@ export function parseSettings(text) {
       if (key === undefined) {
         throw new Failure(`“${line}” is not a valid setting. Use key=value, such as retention.ms=7 days.`, 400);
       }
-      return [key, withoutUnit(key, value)];
+      return [key, value];
     }),
   );
 }
