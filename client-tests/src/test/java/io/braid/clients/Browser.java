@@ -98,7 +98,9 @@ final class Browser implements AutoCloseable {
         console = "http://" + address + "/";
     }
 
-void setTimeZone(String zone) { driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone)); }
+    void setTimeZone(String zone) {
+        driver.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
+    }
 
     /** Sets the viewport width in pixels. A phone is 360 pixels wide. */
     void resize(int width) {

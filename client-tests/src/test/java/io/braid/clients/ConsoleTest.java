@@ -69,9 +69,12 @@ class ConsoleTest {
         send("PUT", "users/admin", "{'password': 'secret'}");
         openTransaction("checkout-1", "carts");
         createQueue("mailers", "jobs");
-for (String fields : List.of("int32 id = 1; string old = 2;", "int32 id = 1; bool paid = 3;")) {
-send("POST", "../subjects/shop.orders-value/versions", "{'schemaType': 'PROTOBUF', 'schema': 'syntax = \\'proto3\\'; message Order {" + fields + "}'}");
-}
+        for (String fields : List.of("int32 id = 1; string old = 2;", "int32 id = 1; bool paid = 3;")) {
+            send(
+                    "POST",
+                    "../subjects/shop.orders-value/versions",
+                    "{'schemaType': 'PROTOBUF', 'schema': 'syntax = \\'proto3\\'; message Order {" + fields + "}'}");
+        }
     }
 
     private BraidServer startServer(String adminAddress) throws Exception {
@@ -84,7 +87,9 @@ send("POST", "../subjects/shop.orders-value/versions", "{'schemaType': 'PROTOBUF
                 "schema.registry.basic.auth.user.info",
                 MockRegistry.USER_INFO,
                 "schema.registry.timeout.ms",
-                "20000");
+                "20000",
+                "balancer.settle.ms",
+                "1000");
     }
 
     @BeforeEach
@@ -149,7 +154,8 @@ send("POST", "../subjects/shop.orders-value/versions", "{'schemaType': 'PROTOBUF
     }
 
     private String send(String method, String path, String json) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.adminAddress() + "/v1/" + path).normalize())
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.adminAddress() + "/v1/" + path)
+                        .normalize())
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
                 .build();
@@ -403,8 +409,8 @@ send("POST", "../subjects/shop.orders-value/versions", "{'schemaType': 'PROTOBUF
         browser.select("Delete the records before", "Offset");
         browser.type("Partition", "0");
         browser.type("Offset", "1", Keys.ENTER);
-browser.awaitText("This deletes about 1 record now.");
-browser.click("Delete records");
+        browser.awaitText("This deletes about 1 record now.");
+        browser.click("Delete records");
         awaitRows("0:1");
         browser.awaitAddress("topics/trimmed");
 
@@ -424,8 +430,8 @@ browser.click("Delete records");
         browser.click("Reset offsets");
         browser.select("Reset to", "Latest");
         browser.click("Reset");
-browser.awaitText("This skips about 3 records.");
-browser.click("Reset offsets");
+        browser.awaitText("This skips about 3 records.");
+        browser.click("Reset offsets");
         browser.awaitText("Lag 0");
         browser.awaitAddress("groups/resetting");
         try (var admin = Admin.create(client())) {
@@ -437,13 +443,13 @@ browser.click("Reset offsets");
                     .containsExactly(3L);
         }
 
-browser.click("Reset offsets");
-browser.select("Reset to", "Timestamp");
-browser.type("Timestamp", "2 weeks ago", Keys.ENTER);
-browser.awaitText("This replays about 3 records.");
-browser.back();
-browser.awaitTexts("dialog");
-assertThat(send("GET", "groups/resetting", "")).contains("\"committed\":3");
+        browser.click("Reset offsets");
+        browser.select("Reset to", "Timestamp");
+        browser.type("Timestamp", "2 weeks ago", Keys.ENTER);
+        browser.awaitText("This replays about 3 records.");
+        browser.back();
+        browser.awaitTexts("dialog");
+        assertThat(send("GET", "groups/resetting", "")).contains("\"committed\":3");
 
         browser.click("Delete group");
         browser.click("Delete group");
@@ -668,116 +674,129 @@ assertThat(send("GET", "groups/resetting", "")).contains("\"committed\":3");
         browser.awaitText("Create topic");
     }
 
-@ParameterizedTest
-@CsvSource({"14:05, ' 14:05:00'", "yesterday 14:05:09, ' 14:05:09'", "2026-12-01, Tue Dec 01 2026 00:00:00", "1796083200, Tue Dec 01 2026 05:30:00", "2026-02-30, '\"2026-02-30\" must'", "25:00, '\"25:00\" must'", "soon, '\"soon\" must'"})
-void parsesCommonTimeFormats(String text, String expected) {
-browser.go("topics/shop.orders");
-browser.select("Start from", "Timestamp");
-browser.type("Timestamp", text, Keys.ENTER);
-browser.awaitText(expected);
-}
+    @ParameterizedTest
+    @CsvSource({
+        "14:05, ' 14:05:00'",
+        "yesterday 14:05:09, ' 14:05:09'",
+        "2026-12-01, Tue Dec 01 2026 00:00:00",
+        "1796083200, Tue Dec 01 2026 05:30:00",
+        "2026-02-30, '\"2026-02-30\" must'",
+        "25:00, '\"25:00\" must'",
+        "soon, '\"soon\" must'"
+    })
+    void parsesCommonTimeFormats(String text, String expected) {
+        browser.go("topics/shop.orders");
+        browser.select("Start from", "Timestamp");
+        browser.type("Timestamp", text, Keys.ENTER);
+        browser.awaitText(expected);
+    }
 
-@Test
-void shorterRetentionIsSavedOnlyAfterItsEffectIsConfirmed() throws Exception {
-long yesterdayMs = System.currentTimeMillis() - Duration.ofDays(1).toMillis();
-send("POST", "topics/invoices/records", "{'records': " + Collections.nCopies(500, "{'value': 1, 'timestamp': " + yesterdayMs + "}") + "}");
-browser.go("topics/invoices/settings?find=604800000");
-browser.click("Edit");
-browser.type("Value for", "6M", Keys.ENTER);
-browser.awaitText("retention.ms=6M: ");
+    @Test
+    void shorterRetentionIsSavedOnlyAfterItsEffectIsConfirmed() throws Exception {
+        long yesterdayMs = System.currentTimeMillis() - Duration.ofDays(1).toMillis();
+        send(
+                "POST",
+                "topics/invoices/records",
+                "{'records': " + Collections.nCopies(500, "{'value': 1, 'timestamp': " + yesterdayMs + "}") + "}");
+        browser.go("topics/invoices/settings?find=604800000");
+        browser.click("Edit");
+        browser.type("Value for", "6M", Keys.ENTER);
+        browser.awaitText("retention.ms=6M: ");
 
-browser.type("Value for", "6m", Keys.ENTER);
-browser.awaitText("This deletes about 500 records now.");
-browser.screenshot("effect 1280");
-browser.press(Keys.ENTER);
-browser.click("Cancel");
-assertThat(send("GET", "topics/invoices", "")).contains("604800000");
+        browser.type("Value for", "6m", Keys.ENTER);
+        browser.awaitText("This deletes about 500 records now.");
+        browser.screenshot("effect 1280");
+        browser.press(Keys.ENTER);
+        browser.click("Cancel");
+        assertThat(send("GET", "topics/invoices", "")).contains("604800000");
 
-browser.type("Value for", "6 months", Keys.ENTER);
-browser.awaitText("Retention 180 days");
+        browser.type("Value for", "6 months", Keys.ENTER);
+        browser.awaitText("Retention 180 days");
 
-browser.go("topics/invoices/settings?find=15552000000");
-browser.click("Edit");
-browser.type("Value for", "2w", Keys.ENTER);
-browser.click("Change setting");
-browser.awaitText("Retention 14 days");
-}
+        browser.go("topics/invoices/settings?find=15552000000");
+        browser.click("Edit");
+        browser.type("Value for", "2w", Keys.ENTER);
+        browser.click("Change setting");
+        browser.awaitText("Retention 14 days");
+    }
 
-@Test
-void connectRecordsShowTheirPayloadsAndKeysCanBeNumbers() throws Exception {
-String envelope = "{\"schema\":{\"doc\":\"" + "tea ".repeat(500) + "\"},\"payload\":%s}";
-write("captured", envelope.formatted("{\"id\":1}"), envelope.formatted("{\"after\":\"tea\"}"));
-write("captured", "\0\0\0*", envelope.formatted("9007199254740993"));
-browser.go("topics/captured");
-browser.awaitTexts("td.value", "9007199254740993", "{\"after\":\"tea\"}");
+    @Test
+    void connectRecordsShowTheirPayloadsAndKeysCanBeNumbers() throws Exception {
+        String envelope = "{\"schema\":{\"doc\":\"" + "tea ".repeat(500) + "\"},\"payload\":%s}";
+        write("captured", envelope.formatted("{\"id\":1}"), envelope.formatted("{\"after\":\"tea\"}"));
+        write("captured", "\0\0\0*", envelope.formatted("9007199254740993"));
+        browser.go("topics/captured");
+        browser.awaitTexts("td.value", "9007199254740993", "{\"after\":\"tea\"}");
 
-browser.select("Show keys as", "Integer");
-browser.awaitTexts("td.key", "42", "{\"id\":1}");
-browser.screenshot("connect 1280");
-browser.type("Key", "42", Keys.ENTER);
-awaitRows("0:1");
+        browser.select("Show keys as", "Integer");
+        browser.awaitTexts("td.key", "42", "{\"id\":1}");
+        browser.screenshot("connect 1280");
+        browser.type("Key", "42", Keys.ENTER);
+        awaitRows("0:1");
 
-browser.go("topics/captured?from=earliest&value=tea");
-awaitRows("0:0");
-browser.click("0:0");
-browser.awaitTexts("dialog h3", "Payload", "Value", "Key");
-}
+        browser.go("topics/captured?from=earliest&value=tea");
+        awaitRows("0:0");
+        browser.click("0:0");
+        browser.awaitTexts("dialog h3", "Payload", "Value", "Key");
+    }
 
-/** Uses a second node, because the shared one decodes with an external registry. */
-@Test
-void schemasCanBeRegisteredComparedUsedAndDeleted(@TempDir Path folder) throws Exception {
-String schema = "{'type':'record','name':'A','doc':'<b>bold</b>','fields':[{'name':'id','type':'%s'}]}".replace('\'', '"');
-try (BraidServer node = BraidServer.start(folder, "admin.listener", "127.0.0.1:0", "shards.per.pool", "1")) {
-browser.connect(node.adminAddress());
-browser.go("schemas");
-browser.click("Register schema");
-browser.type("Subject", "shared/a");
-browser.type("Schema", schema.formatted("int"));
-browser.click("Register");
-browser.click("New version");
-browser.type("Schema", schema.formatted("string"));
-browser.click("Register");
-browser.awaitText("incompatible");
-browser.screenshot("schema form 1280");
-browser.type("Schema", schema.formatted("long"));
-browser.click("Register");
-browser.awaitAddress("schemas/shared%2Fa?version=2");
-browser.select("Compare with", "1");
-browser.awaitTexts(".diff :is(.added, .removed, b)", "- \"type\": \"int\"", "+ \"type\": \"long\"");
-browser.click("Set compatibility");
-browser.select("Level", "FULL");
-browser.click("Save");
-browser.awaitText("Compatibility FULL");
+    /** Uses a second node, because the shared one decodes with an external registry. */
+    @Test
+    void schemasCanBeRegisteredComparedUsedAndDeleted(@TempDir Path folder) throws Exception {
+        String schema = "{'type':'record','name':'A','doc':'<b>bold</b>','fields':[{'name':'id','type':'%s'}]}"
+                .replace('\'', '"');
+        try (BraidServer node = BraidServer.start(folder, "admin.listener", "127.0.0.1:0", "shards.per.pool", "1")) {
+            browser.connect(node.adminAddress());
+            browser.go("schemas");
+            browser.click("Register schema");
+            browser.type("Subject", "shared/a");
+            browser.type("Schema", schema.formatted("int"));
+            browser.click("Register");
+            browser.click("New version");
+            browser.type("Schema", schema.formatted("string"));
+            browser.click("Register");
+            browser.awaitText("incompatible");
+            browser.screenshot("schema form 1280");
+            browser.type("Schema", schema.formatted("long"));
+            browser.click("Register");
+            browser.awaitAddress("schemas/shared%2Fa?version=2");
+            browser.select("Compare with", "1");
+            browser.awaitTexts(".diff :is(.added, .removed, b)", "- \"type\": \"int\"", "+ \"type\": \"long\"");
+            browser.click("Set compatibility");
+            browser.select("Level", "FULL");
+            browser.click("Save");
+            browser.awaitText("Compatibility FULL");
 
-browser.go("topics?create=1");
-browser.type("Name", "typed");
-browser.type("Settings", "value.schema.subject=shared/a");
-browser.click("Create");
-browser.click("Produce record");
-browser.type("Value", "{\"id\": 9007199254740993}");
-browser.click("Produce");
-browser.click("partition 0, offset 0");
-browser.awaitText("Value, decoded with Avro schema 2");
-browser.awaitTexts("td.value", "{\"id\":9007199254740993}");
-browser.closeDialog();
+            browser.go("topics?create=1");
+            browser.type("Name", "typed");
+            browser.type("Settings", "value.schema.subject=shared/a");
+            browser.click("Create");
+            browser.click("Produce record");
+            browser.type("Value", "{\"id\": 9007199254740993}");
+            browser.click("Produce");
+            browser.click("partition 0, offset 0");
+            browser.awaitText("Value, decoded with Avro schema 2");
+            browser.awaitTexts("td.value", "{\"id\":9007199254740993}");
+            browser.closeDialog();
 
-browser.click("shared/a");
-browser.click("Delete version");
-browser.click("Delete version");
-browser.awaitTexts("tbody tr", "shared/a Avro 1 1");
-browser.load("about:blank"); // stops the page's requests before the node stops
-}
-}
+            browser.click("shared/a");
+            browser.click("Delete version");
+            browser.click("Delete version");
+            browser.awaitTexts("tbody tr", "shared/a Avro 1 1");
+            browser.load("about:blank"); // stops the page's requests before the node stops
+        }
+    }
 
-@Test
-void overviewAndBalancerAgreeOnDiskUsage() {
-await().pollInSameThread().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-browser.go("balancer");
-browser.awaitText("Fullest disk");
-Object percent = browser.run("return textOf(document.querySelector('tbody td:last-child'))");
-browser.go("");
-browser.awaitText("% used");
-assertThat(browser.run("return textOf(document.querySelector('.disk [title]'))")).isEqualTo(percent + " used");
-});
-}
+    @Test
+    void overviewAndBalancerAgreeOnDiskUsage() {
+        await().pollInSameThread().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            browser.go("balancer");
+            browser.awaitText("Fullest disk");
+            Object percent = browser.run("return textOf(document.querySelector('tbody td:last-child'))");
+            browser.go("");
+            browser.awaitText("% used");
+            assertThat(browser.run("return textOf(document.querySelector('.disk [title]'))"))
+                    .isEqualTo(percent + " used");
+        });
+    }
 }

@@ -83,7 +83,7 @@ final class AdminRole implements Component {
                                         RestoreIssues.of(metadata.image(), node.id()))
                                 .flatMap(List::stream)
                                 .toList(),
-new LogDisks(node.logs())::fullestPercent,
+                        new LogDisks(node.logs())::fullestPercent,
                         GatewayView.of(node.config()).listeners(),
                         node.pools().background())
                 .addTo(table);

@@ -2,7 +2,6 @@ package io.braid.broker;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.ShardLoads;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.balance.LoadReport;
@@ -30,7 +29,7 @@ final class LoadReporter implements Component {
 
     LoadReporter(BrokerContext node) {
         this.node = node;
-this.logDisks = new LogDisks(node.logs());
+        this.logDisks = new LogDisks(node.logs());
         this.loads = new ShardLoads(node.shards(), node.logs());
     }
 

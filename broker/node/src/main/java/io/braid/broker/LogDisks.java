@@ -6,25 +6,33 @@ import java.util.List;
 
 /** Measures the disks of the log directories, for both the balancer and the console. Thread-safe. */
 final class LogDisks {
-private final LogDirectories directories;
-private final List<Volume> volumes;
+    private final LogDirectories directories;
+    private final List<Volume> volumes;
 
-LogDisks(LogDirectories directories) {
-this.directories = directories;
-this.volumes = directories.paths().stream().map(Volume::new).toList();
-}
+    LogDisks(LogDirectories directories) {
+        this.directories = directories;
+        this.volumes = directories.paths().stream().map(Volume::new).toList();
+    }
 
-List<LoadReport.Disk> measure() { return volumes.stream().map(this::disk).toList(); }
+    List<LoadReport.Disk> measure() {
+        return volumes.stream().map(this::disk).toList();
+    }
 
-/** Returns the usage of the fullest disk, or -1 if no disk is online. */
-int fullestPercent() {
-return measure().stream().filter(disk -> disk.totalBytes() > 0).mapToInt(disk -> (int) Math.round(100 * (1 - (double) disk.usableBytes() / disk.totalBytes()))).max().orElse(-1);
-}
+    /** Returns the usage of the fullest disk, or -1 if no disk is online. */
+    int fullestPercent() {
+        return measure().stream()
+                .filter(disk -> disk.totalBytes() > 0)
+                .mapToInt(disk -> (int) Math.round(100 * (1 - (double) disk.usableBytes() / disk.totalBytes())))
+                .max()
+                .orElse(-1);
+    }
 
-/** Like df, excludes the reserved blocks from the size. */
-private LoadReport.Disk disk(Volume volume) {
-if (directories.failed(volume.directory())) { return new LoadReport.Disk(0, 0); }
-long usable = volume.usableBytes();
-return new LoadReport.Disk(volume.usedBytes() + usable, usable);
-}
+    /** Like df, excludes the reserved blocks from the size. */
+    private LoadReport.Disk disk(Volume volume) {
+        if (directories.failed(volume.directory())) {
+            return new LoadReport.Disk(0, 0);
+        }
+        long usable = volume.usableBytes();
+        return new LoadReport.Disk(volume.usedBytes() + usable, usable);
+    }
 }

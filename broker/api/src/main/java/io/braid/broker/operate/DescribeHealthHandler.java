@@ -18,14 +18,16 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param background reads the metrics, some of which query the file system
  */
-record DescribeHealthHandler(MetadataSource metadata, Supplier<List<HealthIssue>> issues, IntSupplier diskPercent, Executor background)
+record DescribeHealthHandler(
+        MetadataSource metadata, Supplier<List<HealthIssue>> issues, IntSupplier diskPercent, Executor background)
         implements RespondingHandler<DescribeHealthRequest, DescribeHealthResponse> {
 
     @Override
     public CompletableFuture<DescribeHealthResponse> respond(
             Caller caller, short version, DescribeHealthRequest request) {
         long imageVersion = metadata.image().version();
-        return CompletableFuture.supplyAsync(() -> new DescribeHealthResponse(imageVersion, issues.get(), diskPercent.getAsInt()), background);
+        return CompletableFuture.supplyAsync(
+                () -> new DescribeHealthResponse(imageVersion, issues.get(), diskPercent.getAsInt()), background);
     }
 
     @Override

@@ -44,7 +44,8 @@ public record OperatorHandlers(
         Function<MoveRequest, CompletableFuture<MoveResponse>> copies,
         ToIntBiFunction<ClusterImage, TopicImage> minInSync,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
-        Supplier<List<HealthIssue>> health, IntSupplier diskPercent,
+        Supplier<List<HealthIssue>> health,
+        IntSupplier diskPercent,
         Set<String> gateways,
         Executor background) {
 

@@ -258,45 +258,60 @@ class HttpAdministrationTest {
         assertThat(get("tenant", "/v1/rules").get("rules")).isEmpty();
     }
 
-private String dryRun(String user, String method, String path, String body) throws Exception {
-Reply reply = as(user, method, path + (path.contains("?") ? "&" : "?") + "dryRun", body);
-assertThat(reply.status()).as(reply.text()).isEqualTo(200);
-return reply.json().get("text").asText();
-}
+    private String dryRun(String user, String method, String path, String body) throws Exception {
+        Reply reply = as(user, method, path + (path.contains("?") ? "&" : "?") + "dryRun", body);
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+        return reply.json().get("text").asText();
+    }
 
-@Test
-void dryRunsEstimateTheirEffectAndChangeNothing() throws Exception {
-String topic = "/v1/topics/dry.1";
-String rule = "/v1/rules/dry.*";
-change("PATCH", rule, "{'settings': {'retention.ms': -1}}");
-change("POST", topic + "/records", "{'value': 1, 'timestamp': '2020-01-01T00:00:00Z'}");
-change("POST", "/v1/acls", "{'principal': 'User:blind', 'operation': 'alter_configs', 'resourceType': 'topic', 'name': 'dry.', 'patternType': 'prefixed'}");
-change("PUT", "/v1/users/blind", "{'password': 'secret'}");
-JsonNode before = get("admin", topic);
-String shorter = "{'settings': {'retention.ms': '1h'}}";
+    @Test
+    void dryRunsEstimateTheirEffectAndChangeNothing() throws Exception {
+        String topic = "/v1/topics/dry.1";
+        String rule = "/v1/rules/dry.*";
+        change("PATCH", rule, "{'settings': {'retention.ms': -1}}");
+        change("POST", topic + "/records", "{'value': 1, 'timestamp': '2020-01-01T00:00:00Z'}");
+        change(
+                "POST",
+                "/v1/acls",
+                "{'principal': 'User:blind', 'operation': 'alter_configs', 'resourceType': 'topic', 'name': 'dry.', 'patternType': 'prefixed'}");
+        change("PUT", "/v1/users/blind", "{'password': 'secret'}");
+        JsonNode before = get("admin", topic);
+        String shorter = "{'settings': {'retention.ms': '1h'}}";
 
-assertThat(List.of(dryRun("admin", "PATCH", topic, shorter), dryRun("admin", "PATCH", rule, shorter), dryRun("admin", "DELETE", rule, ""), dryRun("admin", "DELETE", topic + "/records?before=latest", ""))).containsOnly("deletes about 1 record now");
-assertThat(dryRun("admin", "PATCH", topic, "{'partitions': 2}")).isEqualTo("deletes no records");
-assertThat(dryRun("admin", "POST", "/v1/groups/dry/offsets", "{'topic': 'dry.1', 'to': 'latest'}")).isEqualTo("skips about 1 record");
-assertThat(dryRun("blind", "PATCH", rule, shorter)).startsWith("may delete records");
-assertThat(as("admin", "PATCH", topic + "?dryRun", "{'settings': {'retention.ms': -5}}").status()).isEqualTo(400);
+        assertThat(List.of(
+                        dryRun("admin", "PATCH", topic, shorter),
+                        dryRun("admin", "PATCH", rule, shorter),
+                        dryRun("admin", "DELETE", rule, ""),
+                        dryRun("admin", "DELETE", topic + "/records?before=latest", "")))
+                .containsOnly("deletes about 1 record now");
+        assertThat(dryRun("admin", "PATCH", topic, "{'partitions': 2}")).isEqualTo("deletes no records");
+        assertThat(dryRun("admin", "POST", "/v1/groups/dry/offsets", "{'topic': 'dry.1', 'to': 'latest'}"))
+                .isEqualTo("skips about 1 record");
+        assertThat(dryRun("blind", "PATCH", rule, shorter)).startsWith("may delete records");
+        assertThat(as("admin", "PATCH", topic + "?dryRun", "{'settings': {'retention.ms': -5}}")
+                        .status())
+                .isEqualTo(400);
 
-assertThat(get("admin", topic)).isEqualTo(before);
-assertThat(get("admin", "/v1/groups?prefix=dry").get("groups")).isEmpty();
-change("DELETE", rule, "");
-change("DELETE", topic, "");
-change("DELETE", "/v1/users/blind", "");
-change("DELETE", "/v1/acls?principal=User:blind&operation=alter_configs&resourceType=topic&name=dry.&patternType=prefixed", "");
-}
+        assertThat(get("admin", topic)).isEqualTo(before);
+        assertThat(get("admin", "/v1/groups?prefix=dry").get("groups")).isEmpty();
+        change("DELETE", rule, "");
+        change("DELETE", topic, "");
+        change("DELETE", "/v1/users/blind", "");
+        change(
+                "DELETE",
+                "/v1/acls?principal=User:blind&operation=alter_configs&resourceType=topic&name=dry.&patternType=prefixed",
+                "");
+    }
 
-@Test
-void subjectsAreListedOnlyForTheUsersOfTheirTopics() throws Exception {
-for (String subject : List.of("foreign-value", "own.a-key", "own.a-value", "own.b-value")) {
-change("POST", "/subjects/" + subject + "/versions", "{'schemaType': 'JSON', 'schema': '{}'}");
-}
+    @Test
+    void subjectsAreListedOnlyForTheUsersOfTheirTopics() throws Exception {
+        for (String subject : List.of("foreign-value", "own.a-key", "own.a-value", "own.b-value")) {
+            change("POST", "/subjects/" + subject + "/versions", "{'schemaType': 'JSON', 'schema': '{}'}");
+        }
 
-assertThat(paged("tenant", "/v1/subjects?contains=VALUE", "subject")).containsExactly("own.a-value", "own.b-value");
-}
+        assertThat(paged("tenant", "/v1/subjects?contains=VALUE", "subject"))
+                .containsExactly("own.a-value", "own.b-value");
+    }
 
     @Test
     void abortingAnOpenTransactionUnblocksReadersAndFencesItsProducer() throws Exception {

@@ -85,17 +85,19 @@ final class ChangeSummary {
 
     private ChangeSummary() {}
 
-static String of(ApiMessage request) { return describe(request) + (isValidateOnly(request) ? " (validate only)" : ""); }
+    static String of(ApiMessage request) {
+        return describe(request) + (isValidateOnly(request) ? " (validate only)" : "");
+    }
 
-private static boolean isValidateOnly(ApiMessage request) {
-return (request instanceof IncrementalAlterConfigsRequestData alter && alter.validateOnly())
-|| (request instanceof AlterConfigsRequestData replace && replace.validateOnly())
-|| (request instanceof AlterClientQuotasRequestData quotas && quotas.validateOnly())
-|| (request instanceof CreateTopicsRequestData create && create.validateOnly())
-|| (request instanceof CreatePartitionsRequestData grow && grow.validateOnly());
-}
+    private static boolean isValidateOnly(ApiMessage request) {
+        return (request instanceof IncrementalAlterConfigsRequestData alter && alter.validateOnly())
+                || (request instanceof AlterConfigsRequestData replace && replace.validateOnly())
+                || (request instanceof AlterClientQuotasRequestData quotas && quotas.validateOnly())
+                || (request instanceof CreateTopicsRequestData create && create.validateOnly())
+                || (request instanceof CreatePartitionsRequestData grow && grow.validateOnly());
+    }
 
-private static String describe(ApiMessage request) {
+    private static String describe(ApiMessage request) {
         if (request instanceof CreateTopicsRequestData create) {
             return list(create.topics(), topic -> topic.name());
         }

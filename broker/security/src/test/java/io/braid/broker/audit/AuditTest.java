@@ -89,8 +89,11 @@ class AuditTest {
         assertThat(lines().get(DenialCounter.MAX_KINDS)).isEqualTo("event=refused_again others times=99000");
     }
 
-@Test
-void dryRunIsMarked() { assertThat(ChangeSummary.of(new IncrementalAlterConfigsRequestData().setValidateOnly(true))).endsWith(" (validate only)"); }
+    @Test
+    void dryRunIsMarked() {
+        assertThat(ChangeSummary.of(new IncrementalAlterConfigsRequestData().setValidateOnly(true)))
+                .endsWith(" (validate only)");
+    }
 
     @Test
     void changeIsLoggedWithItsResultAndWithoutValues() {

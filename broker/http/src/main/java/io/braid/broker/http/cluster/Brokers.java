@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 final class Brokers {
     private Brokers() {}
 
-    static Stream<Fields> fields(ClusterImage image, Map<Integer, Disk> disks, Map<Integer, DescribeHealthResponse> reports) {
+    static Stream<Fields> fields(
+            ClusterImage image, Map<Integer, Disk> disks, Map<Integer, DescribeHealthResponse> reports) {
         Map<Integer, Integer> led = new HashMap<>();
         Map<Integer, Integer> held = new HashMap<>();
         for (ShardImage shard : image.shards()) {
@@ -35,7 +36,12 @@ final class Brokers {
                     .with("leads", led.getOrDefault(broker.id(), 0))
                     .with("shards", held.getOrDefault(broker.id(), 0))
                     .with("diskUsed", disk.map(one -> one.totalBytes() - one.usableBytes()))
-                    .with("diskTotal", disk.map(Disk::totalBytes)).with("diskPercent", Optional.ofNullable(reports.get(broker.id())).map(DescribeHealthResponse::diskPercent).filter(percent -> percent >= 0));
+                    .with("diskTotal", disk.map(Disk::totalBytes))
+                    .with(
+                            "diskPercent",
+                            Optional.ofNullable(reports.get(broker.id()))
+                                    .map(DescribeHealthResponse::diskPercent)
+                                    .filter(percent -> percent >= 0));
         });
     }
 }

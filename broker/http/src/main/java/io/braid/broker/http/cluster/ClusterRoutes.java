@@ -131,7 +131,9 @@ public final class ClusterRoutes {
         cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         return Disk.all(call.client(), image)
-                .thenCombine(Health.reports(call.client(), image, cluster.nodeId()), (disks, reports) -> Response.json(Fields.of("brokers", Brokers.fields(image, disks, reports))));
+                .thenCombine(
+                        Health.reports(call.client(), image, cluster.nodeId()),
+                        (disks, reports) -> Response.json(Fields.of("brokers", Brokers.fields(image, disks, reports))));
     }
 
     private CompletableFuture<Response> configuration(Call call) {

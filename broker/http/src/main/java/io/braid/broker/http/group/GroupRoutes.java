@@ -131,9 +131,12 @@ public final class GroupRoutes {
                         partitions,
                         "to",
                         body.get("to").asText())
-                .thenCompose(offsets -> DryRun.isRequested(call) ? ResetEstimate.of(call, cluster.image(), topic, offsets).thenApply(DryRun::toResponse) : commit(call, topic, offsets)
-                        .thenApply(
-                                done -> Response.json(Fields.of("topic", name).with("committed", offsets))));
+                .thenCompose(offsets -> DryRun.isRequested(call)
+                        ? ResetEstimate.of(call, cluster.image(), topic, offsets)
+                                .thenApply(DryRun::toResponse)
+                        : commit(call, topic, offsets)
+                                .thenApply(done ->
+                                        Response.json(Fields.of("topic", name).with("committed", offsets))));
     }
 
     private static List<Integer> partitions(JsonNode given, TopicImage topic) {

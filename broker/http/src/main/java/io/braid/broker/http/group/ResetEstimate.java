@@ -17,40 +17,54 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 
 /** Estimates how many records an offset reset replays and skips. Stateless. */
 final class ResetEstimate {
-private static final int FETCH_VERSION = 7;
+    private static final int FETCH_VERSION = 7;
 
-private ResetEstimate() {}
+    private ResetEstimate() {}
 
-static CompletableFuture<Estimate> of(Call call, ClusterImage image, TopicImage topic, Map<Integer, Long> targets) {
-List<Integer> partitions = List.copyOf(targets.keySet());
-// Without the offsets topic, there is no coordinator and a request would time out.
-CompletableFuture<Map<Integer, Long>> committed = image.topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty() ? CompletableFuture.completedFuture(Map.of()) : committed(call, topic.name(), partitions);
-return committed.thenCombine(new RecordSource(call.client(), topic).offsets(partitions, RecordSource.EARLIEST), (current, starts) -> compare(current, starts, targets))
-.thenApply(estimate -> topic.isView() && estimate.destructive() ? estimate.withCaveat("at most, because the offsets of a view have gaps") : estimate);
-}
+    static CompletableFuture<Estimate> of(Call call, ClusterImage image, TopicImage topic, Map<Integer, Long> targets) {
+        List<Integer> partitions = List.copyOf(targets.keySet());
+        // Without the offsets topic, there is no coordinator and a request would time out.
+        CompletableFuture<Map<Integer, Long>> committed =
+                image.topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : committed(call, topic.name(), partitions);
+        return committed
+                .thenCombine(
+                        new RecordSource(call.client(), topic).offsets(partitions, RecordSource.EARLIEST),
+                        (current, starts) -> compare(current, starts, targets))
+                .thenApply(estimate -> topic.isView() && estimate.destructive()
+                        ? estimate.withCaveat("at most, because the offsets of a view have gaps")
+                        : estimate);
+    }
 
-/** Assumes that the group is at the start of a partition if its offset is missing or has been deleted. */
-private static Estimate compare(Map<Integer, Long> committed, Map<Integer, Long> starts, Map<Integer, Long> targets) {
-long replayed = 0;
-long skipped = 0;
-for (Map.Entry<Integer, Long> target : targets.entrySet()) {
-long shift = target.getValue() - Math.max(starts.get(target.getKey()), committed.getOrDefault(target.getKey(), 0L));
-replayed += Math.max(0, -shift);
-skipped += Math.max(0, shift);
-}
-return Estimate.ofReset(replayed, skipped);
-}
+    /** Assumes that the group is at the start of a partition if its offset is missing or has been deleted. */
+    private static Estimate compare(
+            Map<Integer, Long> committed, Map<Integer, Long> starts, Map<Integer, Long> targets) {
+        long replayed = 0;
+        long skipped = 0;
+        for (Map.Entry<Integer, Long> target : targets.entrySet()) {
+            long shift = target.getValue()
+                    - Math.max(starts.get(target.getKey()), committed.getOrDefault(target.getKey(), 0L));
+            replayed += Math.max(0, -shift);
+            skipped += Math.max(0, shift);
+        }
+        return Estimate.ofReset(replayed, skipped);
+    }
 
-private static CompletableFuture<Map<Integer, Long>> committed(Call call, String topic, List<Integer> partitions) {
-OffsetFetchRequestData request = new OffsetFetchRequestData().setGroupId(call.path("group")).setTopics(List.of(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(partitions)));
-return call.client().request(request, FETCH_VERSION, OffsetFetchResponseData.class).thenApply(response -> {
-HttpError.check(response.errorCode(), "");
-Map<Integer, Long> offsets = new HashMap<>();
-response.topics().forEach(one -> one.partitions().forEach(partition -> {
-HttpError.check(partition.errorCode(), "");
-offsets.put(partition.partitionIndex(), partition.committedOffset());
-}));
-return offsets;
-});
-}
+    private static CompletableFuture<Map<Integer, Long>> committed(Call call, String topic, List<Integer> partitions) {
+        OffsetFetchRequestData request = new OffsetFetchRequestData()
+                .setGroupId(call.path("group"))
+                .setTopics(List.of(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(partitions)));
+        return call.client()
+                .request(request, FETCH_VERSION, OffsetFetchResponseData.class)
+                .thenApply(response -> {
+                    HttpError.check(response.errorCode(), "");
+                    Map<Integer, Long> offsets = new HashMap<>();
+                    response.topics().forEach(one -> one.partitions().forEach(partition -> {
+                        HttpError.check(partition.errorCode(), "");
+                        offsets.put(partition.partitionIndex(), partition.committedOffset());
+                    }));
+                    return offsets;
+                });
+    }
 }

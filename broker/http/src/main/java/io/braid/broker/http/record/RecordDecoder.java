@@ -36,13 +36,15 @@ final class RecordDecoder {
     private final NodeRuntime runtime;
     private final Optional<SchemaDecoder> registry;
     private final Executor threads;
-private final RecordDisplay display;
+    private final RecordDisplay display;
     private long scanUntilNs;
 
-    private RecordDecoder(NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads, RecordDisplay display) {
+    private RecordDecoder(
+            NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads, RecordDisplay display) {
         this.runtime = runtime;
         this.registry = registry;
-        this.threads = threads; this.display = display;
+        this.threads = threads;
+        this.display = display;
     }
 
     /** Creates a decoder, which does nothing if the request turns decoding off. */
@@ -52,7 +54,8 @@ private final RecordDisplay display;
         return new RecordDecoder(
                 call.client().runtime(),
                 wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty(),
-                call.client().executor(), RecordDisplay.of(call.query()));
+                call.client().executor(),
+                RecordDisplay.of(call.query()));
     }
 
     /**
@@ -112,7 +115,9 @@ private final RecordDisplay display;
         return active().isEmpty() || runtime.nowNs() - scanUntilNs < 0;
     }
 
-RecordDisplay display() { return display; }
+    RecordDisplay display() {
+        return display;
+    }
 
     /** Returns the decoded key, or empty if it names no schema. */
     Optional<Decoded> key(Record record) {

@@ -16,51 +16,67 @@ import java.util.regex.Pattern;
  * @param payloads whether to extract the payload from the envelope of Kafka Connect's JsonConverter
  */
 record RecordDisplay(KeyFormat keys, boolean payloads) {
-static final String KEY_AS = "keyAs";
-static final String PAYLOAD = "payload";
+    static final String KEY_AS = "keyAs";
+    static final String PAYLOAD = "payload";
 
-private static final Pattern ENVELOPE_START = Pattern.compile("\\s*\\{\\s*\"schema\"\\s*:\\s*[{n]");
-private static final int ENVELOPE_START_BYTES = 32;
+    private static final Pattern ENVELOPE_START = Pattern.compile("\\s*\\{\\s*\"schema\"\\s*:\\s*[{n]");
+    private static final int ENVELOPE_START_BYTES = 32;
 
-/** Numbers are big-endian, as Kafka's serializers write them. */
-enum KeyFormat { TEXT, INTEGER, FLOAT }
+    /** Numbers are big-endian, as Kafka's serializers write them. */
+    enum KeyFormat {
+        TEXT,
+        INTEGER,
+        FLOAT
+    }
 
-static RecordDisplay of(Query query) { return new RecordDisplay(query.enumValue(KEY_AS, KeyFormat.TEXT), query.flag(PAYLOAD)); }
+    static RecordDisplay of(Query query) {
+        return new RecordDisplay(query.enumValue(KEY_AS, KeyFormat.TEXT), query.flag(PAYLOAD));
+    }
 
-/** Returns a key as a number or payload in UTF-8, or empty if it is neither. */
-Optional<ByteBuffer> key(ByteBuffer key) {
-return key == null || keys == KeyFormat.TEXT ? payload(key) : number(key.slice()).map(UTF_8::encode).or(() -> payload(key));
-}
+    /** Returns a key as a number or payload in UTF-8, or empty if it is neither. */
+    Optional<ByteBuffer> key(ByteBuffer key) {
+        return key == null || keys == KeyFormat.TEXT
+                ? payload(key)
+                : number(key.slice()).map(UTF_8::encode).or(() -> payload(key));
+    }
 
-private Optional<String> number(ByteBuffer key) {
-boolean integer = keys == KeyFormat.INTEGER;
-return switch (key.remaining()) {
-case Short.BYTES -> integer ? Optional.of(Short.toString(key.getShort())) : Optional.empty();
-case Integer.BYTES -> Optional.of(integer ? Integer.toString(key.getInt()) : Float.toString(key.getFloat()));
-case Long.BYTES -> Optional.of(integer ? Long.toString(key.getLong()) : Double.toString(key.getDouble()));
-default -> Optional.empty();
-};
-}
+    private Optional<String> number(ByteBuffer key) {
+        boolean integer = keys == KeyFormat.INTEGER;
+        return switch (key.remaining()) {
+            case Short.BYTES -> integer ? Optional.of(Short.toString(key.getShort())) : Optional.empty();
+            case Integer.BYTES ->
+                Optional.of(integer ? Integer.toString(key.getInt()) : Float.toString(key.getFloat()));
+            case Long.BYTES -> Optional.of(integer ? Long.toString(key.getLong()) : Double.toString(key.getDouble()));
+            default -> Optional.empty();
+        };
+    }
 
-/** Returns the payload's JSON as it was written, or empty unless the bytes are an object of only {@code schema} and {@code payload}. */
-Optional<ByteBuffer> payload(ByteBuffer bytes) {
-if (!payloads || bytes == null || !startsLikeEnvelope(bytes)) { return Optional.empty(); }
-String text = UTF_8.decode(bytes.duplicate()).toString();
-try (JsonParser parser = ValueFormat.PARSERS.createParser(text)) {
-parser.nextToken();
-parser.nextValue();
-if (!"payload".equals(parser.skipChildren().nextFieldName())) { return Optional.empty(); }
-parser.nextToken();
-int start = (int) parser.currentTokenLocation().getCharOffset();
-boolean complete = parser.skipChildren().nextToken() == JsonToken.END_OBJECT && parser.nextToken() == null;
-return complete ? Optional.of(UTF_8.encode(text.substring(start, text.lastIndexOf('}')).strip())) : Optional.empty();
-} catch (IOException e) {
-return Optional.empty();
-}
-}
+    /** Returns the payload's JSON as it was written, or empty unless the bytes are an object of only {@code schema} and {@code payload}. */
+    Optional<ByteBuffer> payload(ByteBuffer bytes) {
+        if (!payloads || bytes == null || !startsLikeEnvelope(bytes)) {
+            return Optional.empty();
+        }
+        String text = UTF_8.decode(bytes.duplicate()).toString();
+        try (JsonParser parser = ValueFormat.PARSERS.createParser(text)) {
+            parser.nextToken();
+            parser.nextValue();
+            if (!"payload".equals(parser.skipChildren().nextFieldName())) {
+                return Optional.empty();
+            }
+            parser.nextToken();
+            int start = (int) parser.currentTokenLocation().getCharOffset();
+            boolean complete = parser.skipChildren().nextToken() == JsonToken.END_OBJECT && parser.nextToken() == null;
+            return complete
+                    ? Optional.of(UTF_8.encode(
+                            text.substring(start, text.lastIndexOf('}')).strip()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
 
-private static boolean startsLikeEnvelope(ByteBuffer bytes) {
-ByteBuffer start = bytes.slice(bytes.position(), Math.min(bytes.remaining(), ENVELOPE_START_BYTES));
-return ENVELOPE_START.matcher(UTF_8.decode(start)).lookingAt();
-}
+    private static boolean startsLikeEnvelope(ByteBuffer bytes) {
+        ByteBuffer start = bytes.slice(bytes.position(), Math.min(bytes.remaining(), ENVELOPE_START_BYTES));
+        return ENVELOPE_START.matcher(UTF_8.decode(start)).lookingAt();
+    }
 }

@@ -53,8 +53,16 @@ final class RecordFilter {
 
     boolean matches(Record record, RecordDecoder decoder) {
         return (headerName.isEmpty() || matchesHeader(record))
-                && (key.isEmpty() || matchesKey(record.key()) || decoder.display().key(record.key()).filter(this::matchesKey).isPresent() || matchesKey(text(decoder.key(record))))
-                && (value.isEmpty() || matchesPayload(record, decoder.display()) || matchesValue(text(decoder.value(record))));
+                && (key.isEmpty()
+                        || matchesKey(record.key())
+                        || decoder.display()
+                                .key(record.key())
+                                .filter(this::matchesKey)
+                                .isPresent()
+                        || matchesKey(text(decoder.key(record))))
+                && (value.isEmpty()
+                        || matchesPayload(record, decoder.display())
+                        || matchesValue(text(decoder.value(record))));
     }
 
     /** Returns the decoded JSON, without quotes if it is a string, or null. */
@@ -76,10 +84,11 @@ final class RecordFilter {
         return bytes != null && value.get().occursIn(bytes);
     }
 
-/** Ignores the schema in an envelope, which would match in every record. */
-private boolean matchesPayload(Record record, RecordDisplay display) {
-return matchesValue(record.value()) && display.payload(record.value()).map(this::matchesValue).orElse(true);
-}
+    /** Ignores the schema in an envelope, which would match in every record. */
+    private boolean matchesPayload(Record record, RecordDisplay display) {
+        return matchesValue(record.value())
+                && display.payload(record.value()).map(this::matchesValue).orElse(true);
+    }
 
     private boolean matchesHeader(Record record) {
         for (Header header : record.headers()) {

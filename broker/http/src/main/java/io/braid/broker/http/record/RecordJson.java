@@ -26,8 +26,14 @@ final class RecordJson {
         format.write(out, record.value());
         writeDecoded(out, "decodedKey", record.decodedKey(), format);
         writeDecoded(out, "decodedValue", record.decodedValue(), format);
-if (record.displayKey().isPresent()) { out.writeFieldName("displayKey"); besides.write(out, record.displayKey()); }
-if (record.displayValue().isPresent()) { out.writeFieldName("displayValue"); format.write(out, record.displayValue()); }
+        if (record.displayKey().isPresent()) {
+            out.writeFieldName("displayKey");
+            besides.write(out, record.displayKey());
+        }
+        if (record.displayValue().isPresent()) {
+            out.writeFieldName("displayValue");
+            format.write(out, record.displayValue());
+        }
         out.writeArrayFieldStart("headers");
         for (StoredRecord.Header header : record.headers()) {
             out.writeStartObject();

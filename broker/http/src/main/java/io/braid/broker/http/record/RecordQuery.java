@@ -42,7 +42,9 @@ record RecordQuery(
             "limit",
             "maxBytes",
             "maxValue",
-            "lastEventId", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD,
+            "lastEventId",
+            RecordDisplay.KEY_AS,
+            RecordDisplay.PAYLOAD,
             RecordDecoder.PARAMETER);
 
     /** The limit for partitions that one read fetches by offset. A larger selection is scanned. */

@@ -215,7 +215,9 @@ final class RecordReading {
                 headers,
                 record.sizeInBytes(),
                 decoder.key(record).map(key -> key.truncate(maxValue)),
-                decoder.value(record).map(value -> value.truncate(maxValue)), decoder.display().key(record.key()).flatMap(key -> Bytes.of(key, maxValue)), decoder.display().payload(record.value()).flatMap(value -> Bytes.of(value, maxValue)));
+                decoder.value(record).map(value -> value.truncate(maxValue)),
+                decoder.display().key(record.key()).flatMap(key -> Bytes.of(key, maxValue)),
+                decoder.display().payload(record.value()).flatMap(value -> Bytes.of(value, maxValue)));
     }
 
     private Response toResponse() {

@@ -51,7 +51,13 @@ public final class RecordRoutes {
     public List<Route> routes() {
         return List.of(
                 new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read),
-                Route.get(RECORDS + "/{partition}/{offset}", this::readOne, "as", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD, RecordDecoder.PARAMETER),
+                Route.get(
+                        RECORDS + "/{partition}/{offset}",
+                        this::readOne,
+                        "as",
+                        RecordDisplay.KEY_AS,
+                        RecordDisplay.PAYLOAD,
+                        RecordDecoder.PARAMETER),
                 new Route("POST", RECORDS, RecordEncoder.PARAMETERS, this::write));
     }
 

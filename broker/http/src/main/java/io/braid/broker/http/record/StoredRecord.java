@@ -23,7 +23,9 @@ record StoredRecord(
         List<Header> headers,
         int sizeBytes,
         Optional<Decoded> decodedKey,
-        Optional<Decoded> decodedValue, Optional<Bytes> displayKey, Optional<Bytes> displayValue) {
+        Optional<Decoded> decodedValue,
+        Optional<Bytes> displayKey,
+        Optional<Bytes> displayValue) {
 
     /** Creates a record that is not decoded. */
     StoredRecord(
@@ -34,7 +36,18 @@ record StoredRecord(
             Optional<Bytes> value,
             List<Header> headers,
             int sizeBytes) {
-        this(partition, offset, timestampMs, key, value, headers, sizeBytes, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                partition,
+                offset,
+                timestampMs,
+                key,
+                value,
+                headers,
+                sizeBytes,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Creates a placeholder for records that are too large to return. */
@@ -92,7 +105,8 @@ record StoredRecord(
     int heldBytes() {
         int bytes =
                 200 + key.map(Bytes::size).orElse(0) + value.map(Bytes::size).orElse(0);
-bytes += displayKey.map(Bytes::size).orElse(0) + displayValue.map(Bytes::size).orElse(0);
+        bytes += displayKey.map(Bytes::size).orElse(0)
+                + displayValue.map(Bytes::size).orElse(0);
         bytes += 2
                 * (decodedKey.map(Decoded::chars).orElse(0)
                         + decodedValue.map(Decoded::chars).orElse(0));

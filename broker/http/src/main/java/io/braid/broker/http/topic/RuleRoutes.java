@@ -82,7 +82,8 @@ public final class RuleRoutes {
     }
 
     private CompletableFuture<Response> delete(Call call) {
-        String prefix = authorizedPrefix(call); Map<String, String> settings = settings(prefix);
+        String prefix = authorizedPrefix(call);
+        Map<String, String> settings = settings(prefix);
         if (settings.isEmpty()) {
             throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "rule " + call.path("rule") + " does not exist");
         }
@@ -93,25 +94,41 @@ public final class RuleRoutes {
     }
 
     private CompletableFuture<Response> set(Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
-if (DryRun.isRequested(call)) { return estimate(call, prefix, settings).thenApply(DryRun::toResponse); }
+        if (DryRun.isRequested(call)) {
+            return estimate(call, prefix, settings).thenApply(DryRun::toResponse);
+        }
         return Settings.alter(call, ConfigResource.Type.TOPIC, call.path("rule"), settings)
                 .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
     }
 
-/** Reveals nothing about topics that are hidden from the caller, not even their number. */
-private CompletableFuture<Estimate> estimate(Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
-boolean seesAll = cluster.authorizer().quietly().allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, prefix);
-return Settings.estimate(call, call.path("rule"), settings, sample(seesAll ? cluster.image().topicsWithPrefix(prefix) : List.of()))
-.thenApply(estimate -> seesAll ? estimate : new Estimate(0, true, "may delete records; an estimate requires DESCRIBE permission on the prefix"));
-}
+    /** Reveals nothing about topics that are hidden from the caller, not even their number. */
+    private CompletableFuture<Estimate> estimate(
+            Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
+        boolean seesAll = cluster.authorizer()
+                .quietly()
+                .allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, prefix);
+        return Settings.estimate(
+                        call,
+                        call.path("rule"),
+                        settings,
+                        sample(seesAll ? cluster.image().topicsWithPrefix(prefix) : List.of()))
+                .thenApply(estimate -> seesAll
+                        ? estimate
+                        : new Estimate(
+                                0, true, "may delete records; an estimate requires DESCRIBE permission on the prefix"));
+    }
 
-/** Selects evenly spaced topics, so that the cost does not depend on their number. */
-private static Sample sample(List<TopicImage> topics) {
-int count = Math.min(topics.size(), Sample.MAX_PARTITIONS);
-List<Map.Entry<String, Integer>> selected = LongStream.range(0, count).mapToObj(i -> topics.get((int) (i * topics.size() / count))).filter(topic -> !topic.internal()).map(topic -> Map.entry(topic.name(), topic.partitionCount())).toList();
-long partitions = selected.stream().mapToLong(Map.Entry::getValue).sum();
-return Sample.of(selected.stream(), partitions * topics.size() / Math.max(1, count));
-}
+    /** Selects evenly spaced topics, so that the cost does not depend on their number. */
+    private static Sample sample(List<TopicImage> topics) {
+        int count = Math.min(topics.size(), Sample.MAX_PARTITIONS);
+        List<Map.Entry<String, Integer>> selected = LongStream.range(0, count)
+                .mapToObj(i -> topics.get((int) (i * topics.size() / count)))
+                .filter(topic -> !topic.internal())
+                .map(topic -> Map.entry(topic.name(), topic.partitionCount()))
+                .toList();
+        long partitions = selected.stream().mapToLong(Map.Entry::getValue).sum();
+        return Sample.of(selected.stream(), partitions * topics.size() / Math.max(1, count));
+    }
 
     private Map<String, String> settings(String prefix) {
         return cluster.image().config(ClusterImage.PREFIX_RULE_RESOURCE, prefix);

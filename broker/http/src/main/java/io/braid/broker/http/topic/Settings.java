@@ -85,24 +85,37 @@ public final class Settings {
         return settings.properties();
     }
 
-/** Validates a change to a topic or rule, and estimates its effect without applying it. */
-static CompletableFuture<Estimate> estimate(Call call, String name, Iterable<Map.Entry<String, JsonNode>> settings, Sample sample) {
-if (!settings.iterator().hasNext()) { return CompletableFuture.completedFuture(Estimate.NONE); }
-Map<String, String> set = new HashMap<>();
-List<String> deleted = new ArrayList<>();
-for (Map.Entry<String, JsonNode> setting : settings) {
-if (setting.getValue().isNull()) { deleted.add(setting.getKey()); } else { set.put(setting.getKey(), setting.getValue().asText()); }
-}
-return alter(call, ConfigResource.Type.TOPIC, name, settings, true).thenCompose(valid -> DryRun.estimates(call).ofSettings(name, set, deleted, sample));
-}
+    /** Validates a change to a topic or rule, and estimates its effect without applying it. */
+    static CompletableFuture<Estimate> estimate(
+            Call call, String name, Iterable<Map.Entry<String, JsonNode>> settings, Sample sample) {
+        if (!settings.iterator().hasNext()) {
+            return CompletableFuture.completedFuture(Estimate.NONE);
+        }
+        Map<String, String> set = new HashMap<>();
+        List<String> deleted = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> setting : settings) {
+            if (setting.getValue().isNull()) {
+                deleted.add(setting.getKey());
+            } else {
+                set.put(setting.getKey(), setting.getValue().asText());
+            }
+        }
+        return alter(call, ConfigResource.Type.TOPIC, name, settings, true)
+                .thenCompose(valid -> DryRun.estimates(call).ofSettings(name, set, deleted, sample));
+    }
 
     /** Alters the configuration. A null value deletes the override. */
     public static CompletableFuture<Void> alter(
             Call call, ConfigResource.Type type, String name, Iterable<Map.Entry<String, JsonNode>> settings) {
-return alter(call, type, name, settings, false);
-}
+        return alter(call, type, name, settings, false);
+    }
 
-private static CompletableFuture<Void> alter(Call call, ConfigResource.Type type, String name, Iterable<Map.Entry<String, JsonNode>> settings, boolean validateOnly) {
+    private static CompletableFuture<Void> alter(
+            Call call,
+            ConfigResource.Type type,
+            String name,
+            Iterable<Map.Entry<String, JsonNode>> settings,
+            boolean validateOnly) {
         AlterConfigsResource resource =
                 new AlterConfigsResource().setResourceType(type.id()).setResourceName(name);
         for (Map.Entry<String, JsonNode> setting : settings) {
@@ -113,7 +126,8 @@ private static CompletableFuture<Void> alter(Call call, ConfigResource.Type type
                             .setConfigOperation((delete ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())
                             .setValue(delete ? null : setting.getValue().asText()));
         }
-        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
+        IncrementalAlterConfigsRequestData request =
+                new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
         request.resources().add(resource);
         return call.client()
                 .request(request, ALTER_VERSION, IncrementalAlterConfigsResponseData.class)

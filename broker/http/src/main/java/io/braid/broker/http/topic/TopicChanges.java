@@ -153,9 +153,11 @@ final class TopicChanges {
         CompletableFuture<?> grown = partitions == USE_DEFAULT || partitions == topic.partitionCount()
                 ? CompletableFuture.completedFuture(null)
                 : grow(call, topic.name(), partitions);
-if (DryRun.isRequested(call)) {
-return grown.thenCompose(valid -> Settings.estimate(call, topic.name(), settings, Sample.of(topic.name(), topic.partitionCount()))).thenApply(DryRun::toResponse);
-}
+        if (DryRun.isRequested(call)) {
+            return grown.thenCompose(valid -> Settings.estimate(
+                            call, topic.name(), settings, Sample.of(topic.name(), topic.partitionCount())))
+                    .thenApply(DryRun::toResponse);
+        }
         return grown.thenCompose(done -> settings.iterator().hasNext()
                         ? Settings.alter(call, ConfigResource.Type.TOPIC, topic.name(), settings)
                         : CompletableFuture.completedFuture(null))
@@ -163,7 +165,9 @@ return grown.thenCompose(valid -> Settings.estimate(call, topic.name(), settings
     }
 
     private static CompletableFuture<Void> grow(Call call, String topic, int partitions) {
-        CreatePartitionsRequestData request = new CreatePartitionsRequestData().setValidateOnly(DryRun.isRequested(call)).setTimeoutMs(TIMEOUT_MS);
+        CreatePartitionsRequestData request = new CreatePartitionsRequestData()
+                .setValidateOnly(DryRun.isRequested(call))
+                .setTimeoutMs(TIMEOUT_MS);
         request.topics()
                 .add(new CreatePartitionsTopic()
                         .setName(topic)

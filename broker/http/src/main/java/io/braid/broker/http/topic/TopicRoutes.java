@@ -51,7 +51,11 @@ public final class TopicRoutes {
                 Route.patch("/v1/topics/{topic}", changes::alter, DryRun.PARAMETER),
                 Route.delete("/v1/topics/{topic}", changes::delete),
                 Route.delete(
-                        "/v1/topics/{topic}/records", call -> TrimRoute.delete(cluster, call), "before", "partition", DryRun.PARAMETER),
+                        "/v1/topics/{topic}/records",
+                        call -> TrimRoute.delete(cluster, call),
+                        "before",
+                        "partition",
+                        DryRun.PARAMETER),
                 Route.get(
                         "/v1/topics/{topic}/partitions",
                         call -> PartitionList.page(cluster, call),

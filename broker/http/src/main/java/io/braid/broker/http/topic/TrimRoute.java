@@ -54,14 +54,18 @@ final class TrimRoute {
         return TopicChanges.checkPreconditions(call, topic)
                 .thenCompose(passed ->
                         OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before))
-.thenCompose(offsets -> DryRun.isRequested(call) ? estimate(call, topic.name(), offsets) : new PartitionOperations(call.client()).deleteRecords(topic.name(), offsets, TIMEOUT_MS).thenApply(response -> toResponse(topic.name(), response)));
-}
+                .thenCompose(offsets -> DryRun.isRequested(call)
+                        ? estimate(call, topic.name(), offsets)
+                        : new PartitionOperations(call.client())
+                                .deleteRecords(topic.name(), offsets, TIMEOUT_MS)
+                                .thenApply(response -> toResponse(topic.name(), response)));
+    }
 
-private static CompletableFuture<Response> estimate(Call call, String topic, Map<Integer, Long> offsets) {
-Map<TopicPartition, Long> before = new HashMap<>();
-offsets.forEach((partition, offset) -> before.put(new TopicPartition(topic, partition), offset));
-return DryRun.estimates(call).ofTrim(before).thenApply(DryRun::toResponse);
-}
+    private static CompletableFuture<Response> estimate(Call call, String topic, Map<Integer, Long> offsets) {
+        Map<TopicPartition, Long> before = new HashMap<>();
+        offsets.forEach((partition, offset) -> before.put(new TopicPartition(topic, partition), offset));
+        return DryRun.estimates(call).ofTrim(before).thenApply(DryRun::toResponse);
+    }
 
     private static List<Integer> partitions(Call call, TopicImage topic) {
         int selected = call.query().number("partition", -1, 0, Integer.MAX_VALUE);
