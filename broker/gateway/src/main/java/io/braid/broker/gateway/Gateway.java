@@ -100,7 +100,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
     }
 
     /** Omits the requests that brokers below {@link MetadataVersion#GATEWAY_SCANS} may reject when forwarded. */
-    private static ApiCatalog forOlderBrokers(ApiCatalog all) {
+    static ApiCatalog forOlderBrokers(ApiCatalog all) {
         ApiCatalog.Builder offered = ApiCatalog.builder();
         for (Api api : all.apis()) {
             if (api.key() == ApiKeys.STREAMS_GROUP_HEARTBEAT.id || api.key() == ApiKeys.STREAMS_GROUP_DESCRIBE.id) {
