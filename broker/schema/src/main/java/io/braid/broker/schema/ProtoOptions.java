@@ -14,6 +14,7 @@ import com.squareup.wire.schema.internal.parser.OptionElement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -140,7 +141,7 @@ final class ProtoOptions {
                 : '"' + TextFormat.escapeBytes(ProtoSource.bytes(value.toString())) + '"';
     }
 
-    /** Returns the defined options in the order of their numbers, in a mutable list. */
+    /** Returns the defined options sorted by name, in a mutable list. */
     List<OptionElement> elements(Message options) {
         List<OptionElement> elements = new ArrayList<>();
         ByteString bytes = options.toByteString();
@@ -159,6 +160,7 @@ final class ProtoOptions {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        elements.sort(Comparator.comparing(OptionElement::getName));
         return elements;
     }
 

@@ -89,8 +89,10 @@ final class ProtoPrinter {
                         extensions(file.getExtensions()),
                         options.elements(proto.getOptions()))
                 .toSchema();
-        // Removes Wire's header comment, and its blank lines inside declarations.
-        return text.substring(text.indexOf("syntax =")).replaceAll("\n *+(?=\n( |package ))", "");
+        // Removes Wire's header comment, and its blank lines in and between declarations.
+        return text.substring(text.indexOf("syntax ="))
+                .replaceAll("\n *+(?=\n( |package ))", "")
+                .replace("\n}\n\n", "\n}\n");
     }
 
     private List<TypeElement> types(List<Descriptor> messages, List<EnumDescriptor> enums) {

@@ -120,7 +120,6 @@ class ProtobufSchemaTest {
                           optional double high = 2;
                           repeated .shop.Size sizes = 3;
                         }
-
                         message Order {
                           reserved 20, 30 to 40;
                           reserved "old";
@@ -134,8 +133,8 @@ class ProtobufSchemaTest {
                             default = -inf
                           ];
                           repeated int32 counts = 8 [
-                            packed = true,
-                            (shop.bounds) = {sizes: [S, M]}
+                            (shop.bounds) = {sizes: [S, M]},
+                            packed = true
                           ];
                           map<string, .google.type.Money> unit_prices = 5 [(confluent.field_meta) = \
                         {params: [{key: "a", value: "2"}, {key: "b", value: "1"}], tags: ["PII", "x"]}];
@@ -153,7 +152,6 @@ class ProtobufSchemaTest {
                         }
                           extensions 100 to max;
                         }
-
                         enum Size {
                           reserved 5 to max;
                           option allow_alias = true;
@@ -161,15 +159,12 @@ class ProtobufSchemaTest {
                           S = -1;
                           SMALL = -1 [deprecated = true];
                         }
-
                         extend .google.protobuf.FieldOptions {
                           optional .shop.Bounds bounds = 50000;
                         }
-
                         extend .google.protobuf.OneofOptions {
                           optional bool needed = 50000;
                         }
-
                         service Orders {
                           rpc Watch (.shop.Order) returns (stream .shop.Order) {
                             option deprecated = true;
