@@ -113,6 +113,8 @@ final class JsonEvaluation extends ExecutionContext {
         public void validate(ExecutionContext context, JsonNode node, JsonNode root, NodePath at) {
             if (!context.getErrors().isEmpty()) {
                 return; // the current alternative has already failed
+            } else if (node.isObject() && getKeyword().equals("uniqueItems")) {
+                return; // the library would compare the values of the properties
             }
             try {
                 ((JsonEvaluation) context).charge(this, node, at);
