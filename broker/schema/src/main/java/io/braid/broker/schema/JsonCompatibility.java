@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Proves that a reader's JSON Schema accepts every value of a writer's: for each type that the writer admits, the writer
@@ -92,9 +93,9 @@ final class JsonCompatibility {
             return;
         }
         List<Proof<String>> proofs = new ArrayList<>();
-        if (!writer.get("oneOf").isEmpty() || !writer.get("anyOf").isEmpty()) {
+        for (String choice : Stream.of("oneOf", "anyOf").filter(writer::has).toList()) {
             proofs.add(name -> {
-                for (JsonSubschema alternative : writer.alternatives()) {
+                for (JsonSubschema alternative : writer.children(choice)) {
                     if (alternative.admits(type, budget)) {
                         implied(name, reader, alternative, type);
                     }

@@ -115,10 +115,6 @@ final class JsonSubschema {
         return all;
     }
 
-    List<JsonSubschema> alternatives() {
-        return children(has("oneOf") ? "oneOf" : "anyOf");
-    }
-
     /** Returns the values of {@code const} or {@code enum} that have a type, or empty without these keywords. */
     Optional<List<JsonNode>> constants(ValueType type) {
         if (has("const")) {
@@ -164,12 +160,13 @@ final class JsonSubschema {
                 return false;
             }
         }
-        for (JsonSubschema alternative : alternatives()) {
+        List<JsonSubschema> alternatives = children(has("oneOf") ? "oneOf" : "anyOf");
+        for (JsonSubschema alternative : alternatives) {
             if (alternative.admits(type, budget)) {
                 return true;
             }
         }
-        return alternatives().isEmpty();
+        return alternatives.isEmpty();
     }
 
     /** Returns all schemas that apply to a property. */

@@ -194,6 +194,7 @@ class JsonSchemaTest {
             {'items':{'$ref':'#'},'maxItems':2}     | {'items':{'$ref':'#'},'maxItems':1} | maxItems
             {'$ref':'#/$defs/a','$defs':{'a':INT},'minimum':1} | INT                   |
             {'allOf':[INT,{'minimum':1}]}           | {'allOf':[{'minimum':2},INT]}    | minimum
+            {'anyOf':[{'minimum':1}],'oneOf':[INT]} | {'type':'integer','minimum':1}   |
             {'not':INT}                             | {'not':{'type':'number'}}        | "not"
             {'if':INT,'then':{'minimum':1}}         | {'if':INT,'then':{'minimum':1,'title':'a'}} |
             {DRAFT2020,'properties':{'a':INT},'unevaluatedProperties':false} | {CLOSED} | field a
