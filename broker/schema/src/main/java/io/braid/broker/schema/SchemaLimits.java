@@ -43,7 +43,9 @@ public final class SchemaLimits {
     public static final int STEPS_PER_BYTE = 50;
 
     static final int BASE_STEPS = 100_000;
-    static final int MAX_AVRO_PARSING_STEPS = 30_000_000;
+
+    /** The limit for the JSON values of an Avro schema, times its record types and name length. */
+    public static final int MAX_AVRO_PARSING_STEPS = 30_000_000;
 
     private static final int BASE_JSON_CHARS = 64 << 10;
     private static final int JSON_CHARS_PER_BYTE = 100;
