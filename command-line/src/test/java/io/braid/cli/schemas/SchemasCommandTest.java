@@ -153,7 +153,7 @@ class SchemasCommandTest {
         System.setProperty("braid.terminals", "1");
         try {
             assertThat(consume("devices.eu.2 --key-separator =")).isEqualTo("\"7\"=" + TEA);
-            assertThat(consume("devices.eu.2 --no-decode")).startsWith("\0");
+            assertThat(consume("devices.eu.2 --no-decode")).contains("tea").doesNotContain("item");
         } finally {
             System.clearProperty("braid.terminals");
         }
