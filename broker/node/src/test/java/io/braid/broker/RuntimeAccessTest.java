@@ -27,7 +27,7 @@ class RuntimeAccessTest {
             // Certificates, which the TLS library checks against the real clock.
             "CertificateFlaw|CertificateAuthority",
             // Kafka's admin client and the JDK's HTTP client.
-            "BoundedAdmin|RegistryClient|RemoteSigningKeys",
+            "BoundedAdmin|HttpTransport|RemoteSigningKeys",
             // The state of the process: its shutdown hooks, its log, and a fallback secret.
             "NodeProcess|RepetitionFilter|DecoyCredentials");
 

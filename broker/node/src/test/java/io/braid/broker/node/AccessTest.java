@@ -13,6 +13,7 @@ import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
+import io.braid.protocol.page.SchemaRegistryResponse;
 import io.braid.protocol.scan.ListMatchesResponse;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.ResumePointsResponse;
@@ -29,6 +30,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -229,6 +231,8 @@ class AccessTest {
         String text = response.toString();
         if (response instanceof MetadataWatchResponse watch) {
             text = watch.topics() + " " + watch.shards();
+        } else if (response instanceof SchemaRegistryResponse registry) {
+            text = registry.error() + " " + registry.status() + " " + Arrays.toString(registry.body());
         } else if (response instanceof FeedResponse feed) {
             text = feed.error().toString();
         } else if (scanError(response).isPresent()) {
