@@ -114,9 +114,9 @@ class RegistryApiTest {
         }
         admin.ok("PUT", "/config/" + subject, "{'compatibility': '" + level + "'}");
         String body = schema("{'type': '" + types.get(added) + "', 'note': 'new'}");
-        JsonNode test = admin.ok("POST", "/compatibility" + versions(subject) + "?verbose=true", body);
+        JsonNode test = admin.ok("POST", "/compatibility" + versions(subject), body);
         assertThat(test.get("is_compatible").asBoolean()).isEqualTo(compatible);
-        assertThat(test.get("messages").isEmpty()).isEqualTo(compatible);
+        assertThat(test.path("messages").isEmpty()).isEqualTo(compatible);
         assertThat(admin.send("POST", versions(subject), body).status()).isEqualTo(compatible ? 200 : 409);
     }
 

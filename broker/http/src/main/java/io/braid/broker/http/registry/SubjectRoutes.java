@@ -108,8 +108,8 @@ final class SubjectRoutes {
             return call.registry()
                     .incompatibilities(
                             call.user(), call.table(), subject, SchemaJson.read(call, subject, body), versions)
-                    .thenApply(reasons ->
-                            Fields.of("is_compatible", reasons.isEmpty()).withIf(verbose, "messages", reasons));
+                    .thenApply(reasons -> Fields.of("is_compatible", reasons.isEmpty())
+                            .withIf(verbose || !reasons.isEmpty(), "messages", reasons));
         });
     }
 
