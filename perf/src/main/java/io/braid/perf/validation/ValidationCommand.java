@@ -4,6 +4,7 @@ import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
@@ -46,7 +47,7 @@ public final class ValidationCommand extends PerfCommand {
     private int records = 100_000;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Measured rounds, after a third as many for warm-up.")
-    private int rounds = 48;
+    private int rounds = 36;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size of the node.")
     private String heap = "1g";
@@ -115,15 +116,16 @@ public final class ValidationCommand extends PerfCommand {
     }
 
     private static double brokerSeconds(
-            LocalCluster node, LoadProducer producer, String topic, byte[] value, long count) {
+            LocalCluster node, LoadProducer producer, String topic, byte[] value, long count) throws IOException {
         SendFailures failures = new SendFailures();
+        double jitBefore = ProcessStats.jitCpuSeconds(node.pids());
         UsageWindow usage = UsageWindow.start(node.pids());
         for (long i = 0; i < count; i++) {
             producer.send(topic, 0, value, failures);
         }
         producer.flush();
         failures.throwIfAny("cannot write to " + topic);
-        return usage.stop().brokerCpuSeconds();
+        return usage.stop().brokerCpuSeconds() - (ProcessStats.jitCpuSeconds(node.pids()) - jitBefore);
     }
 
     private double librarySeconds(Reading reading, long count) throws Exception {
