@@ -2,7 +2,7 @@
 # Confluent's Python and JavaScript serializers read each other's Avro, Protobuf and JSON Schema records through the built-in
 # registry: with a subject per topic, and with a subject per prefix and payload validation.
 #   tests/schemas.sh          BRAID=PATH selects another launcher
-# Requires npm, and python3 with venv. Installs the clients into tests/clients/schemas, at the versions pinned there.
+# Requires curl, npm, and python3 with venv. Installs the clients into tests/clients/schemas, at the versions pinned there.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 braid=${BRAID:-bin/braid}
@@ -46,7 +46,8 @@ grep '^braid ready' "$work/out"
 boot=$(sed -n 's/^braid ready .* kafka=\([^ ]*\) .*/\1/p' "$work/out")
 url=http://$(sed -n 's/^braid ready .* admin=\([^ ]*\) .*/\1/p' "$work/out")
 for format in avro protobuf json; do
-  "$braid" rules set "$format." "value.schema.subject=shared-$format" value.schema.validation=payload --bootstrap "$boot"
+  curl -fsS -o /dev/null -X PATCH "$url/v1/rules/$format.*" -H 'content-type: application/json' \
+    -d '{"settings": {"value.schema.subject": "shared-'$format'", "value.schema.validation": "payload"}}'
 done
 
 PYTHONPATH=$work timeout 180 $python $clients/orders.py write "$boot" "$url"

@@ -4,8 +4,11 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { create, createFileRegistry, fromBinary } = require('@bufbuild/protobuf');
 const { FileDescriptorSetSchema } = require('@bufbuild/protobuf/wkt');
-const serde = require('@confluentinc/schemaregistry');
 const { Kafka, Partitioners, logLevel } = require('kafkajs');
+
+// The package's index would also load the SDKs that package.json omits.
+const serde = Object.assign({}, ...['schemaregistry-client', 'serde/serde', 'serde/avro', 'serde/protobuf', 'serde/json']
+  .map((name) => require(`@confluentinc/schemaregistry/dist/${name}`)));
 
 const [bootstrap, url, descriptors] = process.argv.slice(2);
 const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.ERROR });
