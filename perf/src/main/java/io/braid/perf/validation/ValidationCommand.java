@@ -63,6 +63,8 @@ public final class ValidationCommand extends PerfCommand {
                 Map.of("log.retention.ms", "1000", "log.roll.ms", "5000", "log.retention.check.interval.ms", "1000");
         try (LocalCluster node =
                 BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), directory, 1, heap, settings))) {
+            // A compiler thread that exits would lose its CPU time.
+            node.appendToEnvironment(1, "BRAID_JVM_OPTS", "-XX:-UseDynamicNumberOfCompilerThreads");
             node.killOnExit().start();
             try (Admin admin = node.brokers().admin();
                     LoadProducer producer = ClientKind.BRAID.producer(ProducerSettings.of(node.brokers()))) {
