@@ -216,6 +216,6 @@ final class CompiledJsonSchema extends SchemaLoader {
                     case "definitions", "$defs" -> 0;
                     default -> steps / 4;
                 };
-        return new JsonEvaluation.Metered(validator, 1 + stepsPerUse, stepsPerChar);
+        return new JsonEvaluation.Metered(validator.getKeyword(), validator, 1 + stepsPerUse, stepsPerChar);
     }
 }

@@ -1,7 +1,9 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
@@ -108,12 +110,12 @@ final class JsonEvaluation extends ExecutionContext {
     }
 
     /** A keyword of a compiled schema, with its fixed cost and the cost of its patterns. */
-    record Metered(KeywordValidator validator, long steps, long stepsPerChar) implements KeywordValidator {
+    record Metered(String name, KeywordValidator validator, long steps, long stepsPerChar) implements KeywordValidator {
         @Override
         public void validate(ExecutionContext context, JsonNode node, JsonNode root, NodePath at) {
             if (!context.getErrors().isEmpty()) {
                 return; // the current alternative has already failed
-            } else if (node.isObject() && getKeyword().equals("uniqueItems")) {
+            } else if (node instanceof ObjectNode && name.equals("uniqueItems")) {
                 return; // the library would compare the values of the properties
             }
             try {
@@ -121,10 +123,11 @@ final class JsonEvaluation extends ExecutionContext {
             } catch (SchemaException e) {
                 throw new UncheckedIOException(e);
             }
-            if (node.size() > 1 && getKeyword().equals("propertyNames")) { // would collect an error for every name
+            if (node instanceof ObjectNode && name.equals("propertyNames") && node.size() > 1) {
+                // The library would collect an error for every name.
                 node.fieldNames()
-                        .forEachRemaining(name -> validate(
-                                context, JsonNodeFactory.instance.objectNode().putNull(name), root, at));
+                        .forEachRemaining(key -> validate(
+                                context, JsonNodeFactory.instance.objectNode().putNull(key), root, at));
             } else {
                 validator.validate(context, node, root, at);
             }
@@ -136,9 +139,11 @@ final class JsonEvaluation extends ExecutionContext {
         }
 
         private long stepsFor(JsonNode node) {
-            return switch (getKeyword()) {
+            if (name.equals("type")) { // the most frequent keyword
+                return node instanceof DecimalNode ? JsonTrees.weight(node) : 0;
+            }
+            return switch (name) {
                 case "properties", "required", "$ref", "allOf", "anyOf", "oneOf" -> 0;
-                case "type" -> node.isNumber() ? JsonTrees.weight(node) : 0;
                 case "uniqueItems" -> hashingSteps(node);
                 case "enum", "const" -> steps * JsonTrees.weight(node);
                 case "multipleOf" -> node.isNumber() ? 10 * steps * JsonTrees.weight(node) : 0;
@@ -158,7 +163,7 @@ final class JsonEvaluation extends ExecutionContext {
 
         @Override
         public String getKeyword() {
-            return validator.getKeyword();
+            return name;
         }
 
         @Override

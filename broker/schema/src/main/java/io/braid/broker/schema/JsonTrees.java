@@ -13,8 +13,11 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BigIntegerNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -112,12 +115,15 @@ final class JsonTrees {
 
     /** Returns the steps needed to compare or hash a tree. */
     static long weight(JsonNode node) {
-        long weight = 1L + (node.isTextual() ? node.textValue().length() / 32 : 0);
-        if (node.isBigDecimal() || node.isBigInteger()) {
-            weight += (node.decimalValue().precision()
-                            + Math.abs(node.decimalValue().scale()))
-                    / 4;
+        if (node instanceof TextNode) {
+            return 1L + node.textValue().length() / 32;
+        } else if (node instanceof DecimalNode || node instanceof BigIntegerNode) {
+            BigDecimal number = node.decimalValue();
+            return 1L + (number.precision() + Math.abs(number.scale())) / 4;
+        } else if (node instanceof ValueNode) {
+            return 1;
         }
+        long weight = 1;
         for (Map.Entry<String, JsonNode> property : node.properties()) {
             weight += property.getKey().length() / 32;
         }
