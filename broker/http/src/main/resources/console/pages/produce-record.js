@@ -57,12 +57,9 @@ export const ProduceRecord = component((/** @type {{ topic: Api.Topic, onProduce
     setProduced(records[0]);
     onProduced();
   };
-  if (schemas.loading) {
-    return undefined;
-  }
   const warning = !tombstone && jsonWarning(value);
   return FormDialog(
-    { title: `Produce to ${topic.name}`, label: 'Produce', onSubmit: produce, onClose },
+    { title: `Produce to ${topic.name}`, label: 'Produce', waiting: schemas.loading, onSubmit: produce, onClose },
     label('Key', input({ name: 'key', placeholder: 'null', spellcheck: false, autocomplete: 'off' })),
     EncodingFields('key', schemas.key),
     label('Value', textarea({ rows: 8, value, disabled: tombstone, spellcheck: false, onInput: (event) => setValue(event.currentTarget.value) })),

@@ -10,6 +10,9 @@ export const TopicSettings = component((/** @type {{ topic: Api.Topic, query: Ui
     settings,
     query,
     reload,
-    alter: (changes) => callConfirmed('PATCH', ['topics', name], { action: 'Change setting', subject: name, body: { settings: changes } }),
+    alter: (changes) => {
+      const subject = `${name}: ${Object.entries(changes).map(([key, value]) => `${key}=${value ?? '(inherited)'}`).join(', ')}`;
+      return callConfirmed('PATCH', ['topics', name], { action: 'Change setting', subject, body: { settings: changes } });
+    },
   }),
 );

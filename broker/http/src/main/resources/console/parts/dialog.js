@@ -47,13 +47,14 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
  * @property {string} title
  * @property {string} label the label of the submit button
  * @property {boolean} [danger] whether the action is irreversible
+ * @property {boolean} [waiting] whether the form cannot be submitted yet
  * @property {(fields: Record<string, string>) => Promise<void>} onSubmit the dialog shows any error that it throws
  * @property {() => void} onClose
  * @property {Ui.Child} [children]
  */
 
 /** A form or a confirmation. */
-export const FormDialog = component((/** @type {FormDialogProps} */ { title, label, danger, onSubmit, onClose, children }) => {
+export const FormDialog = component((/** @type {FormDialogProps} */ { title, label, danger, waiting, onSubmit, onClose, children }) => {
   const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
   const [busy, setBusy] = useState(false);
   /** @param {Event & { currentTarget: HTMLFormElement }} event */
@@ -76,7 +77,7 @@ export const FormDialog = component((/** @type {FormDialogProps} */ { title, lab
       failure && ErrorMessage({ failure }),
       footer(
         button({ type: 'button', onClick: onClose }, 'Cancel'),
-        button({ type: 'submit', class: danger ? 'danger' : 'primary', disabled: busy }, busy ? 'Working…' : label),
+        button({ type: 'submit', class: danger ? 'danger' : 'primary', disabled: busy || waiting }, busy ? 'Working…' : label),
       ),
     ),
   );

@@ -69,7 +69,7 @@ class ConsoleTest {
         send("PUT", "users/admin", "{'password': 'secret'}");
         openTransaction("checkout-1", "carts");
         createQueue("mailers", "jobs");
-        for (String fields : List.of("int32 id = 1; string old = 2;", "int32 id = 1; bool paid = 3;")) {
+        for (String fields : List.of("int32 id = 1;\\nstring old = 2;\\n", "int32 id = 1;\\nbool paid = 3;\\n")) {
             send(
                     "POST",
                     "../subjects/shop.orders-value/versions",
@@ -708,7 +708,7 @@ class ConsoleTest {
         browser.screenshot("effect 1280");
         browser.press(Keys.ENTER);
         browser.click("Cancel");
-        assertThat(send("GET", "topics/invoices", "")).contains("604800000");
+        assertThat(send("GET", "topics/invoices", "")).contains("\"retention.ms\",\"value\":\"604800000\"");
 
         browser.type("Value for", "6 months", Keys.ENTER);
         browser.awaitText("Retention 180 days");
