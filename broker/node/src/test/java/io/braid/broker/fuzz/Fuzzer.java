@@ -78,7 +78,11 @@ final class Fuzzer {
                         case 10, 11 -> kafka.sequence(choices);
                         case 12 -> kafka.frame(choices);
                         case 13 -> sasl.run(choices);
-                        case 14, 15, 16, 17 -> http.run(choices);
+                        case 14 -> {
+                            http.run(choices);
+                            http.read(new Choices(seed, number));
+                        }
+                        case 15, 16, 17 -> http.run(choices);
                         case 18, 19 -> files.run(choices);
                         default -> kafka.single(choices, number / 20 * 10 + slot);
                     }

@@ -52,7 +52,15 @@ final class HttpCases {
     }
 
     void run(Choices choices) throws IOException {
-        Operation operation = choices.pick(operations);
+        run(choices, choices.pick(operations));
+    }
+
+    /** Reads records. Unlike a random operation, these cases stay the same when a route is added. */
+    void read(Choices choices) throws IOException {
+        run(choices, new Operation("GET", RECORDS));
+    }
+
+    private void run(Choices choices, Operation operation) throws IOException {
         byte[] valid = new HttpRequests(description, choices, resources).next(operation.method(), operation.route());
         boolean mutated = choices.oneIn(12);
         byte[] request = mutated ? Mutations.mutate(choices, valid) : valid;

@@ -32,10 +32,15 @@ final class HttpRequests {
         boolean altersTopic = method.equals("DELETE") || method.equals("PATCH");
         String target = route;
         List<String> query = new ArrayList<>();
+        // A route with many parameters rejects nearly every random combination of them.
+        boolean minimal = choices.oneIn(3);
         List<String> headers = commonHeaders();
         for (JsonNode parameters : List.of(path.path("parameters"), operation.path("parameters"))) {
             for (JsonNode reference : parameters) {
                 JsonNode parameter = resolve(reference);
+                if (minimal && !parameter.path("required").asBoolean()) {
+                    continue;
+                }
                 String name = parameter.path("name").asText();
                 String value = choices.string(
                         plausible(altersTopic && name.equals("topic") ? "name" : name, parameter.path("schema")));
@@ -169,6 +174,7 @@ final class HttpRequests {
             case "prefix", "viewOf" -> choices.pick(User.PREFIX, Resources.VIEWED_PREFIX);
             case "rule" -> Safeguards.SPARE_PREFIX + choices.below(5) + "*";
             case "id" -> User.PREFIX + "transaction" + choices.below(5);
+            case "keySchema", "valueSchema" -> choices.pick("none", "none", "latest", number(), topic + ":1");
             case "separator" -> ".";
             case "partition" -> choices.oneIn(4) ? number() + "-" + number() + "," + number() : number();
             case "offset" -> number();

@@ -28,6 +28,8 @@ record RequestShape(String path, String type, List<RequestShape> fields) {
     private static final Map<String, String> COMPOSITES = Map.of(
             "strings",
             "list:names string:name end",
+            "rest",
+            "string:method string:target string:body",
             "cursors",
             "list:cursors varint:index int64:run varint:position end",
             "points",
