@@ -60,14 +60,31 @@ final class ArchivedRecords {
         NavigableMap<Long, Written> records = model.computeIfAbsent(partition, any -> new TreeMap<>());
         if (aborted) {
             append(row, Batches.idempotent(offset, shard.epoch, id, (short) 0, 0, true, record));
-            ByteBuffer marker = EndOfTransaction.of(id, (short) 0, false, 0, id);
-            BatchHeader.setBaseOffset(marker, 0, offset + 1);
-            BatchHeader.setLeaderEpoch(marker, 0, shard.epoch);
-            append(row, marker);
+            abort(partition, id);
         } else {
             append(row, Batches.of(offset, shard.epoch, record));
             records.put(offset, new Written(offset, id, key, value));
         }
+    }
+
+    /** Opens a transaction in an existing partition, and returns the producer id for {@link #abort}. */
+    long writeUncommitted(PartitionKey partition, String key) {
+        int row = row(shard.leader, partition);
+        long offset = shard.leader.log().partitions().nextOffset(row);
+        long id = ++written;
+        append(
+                row,
+                Batches.idempotent(
+                        offset, shard.epoch, id, (short) 0, 0, true, Keyed.record(id, key, markOf(partition))));
+        return id;
+    }
+
+    void abort(PartitionKey partition, long producerId) {
+        int row = row(shard.leader, partition);
+        ByteBuffer marker = EndOfTransaction.of(producerId, (short) 0, false, 0, producerId);
+        BatchHeader.setBaseOffset(marker, 0, shard.leader.log().partitions().nextOffset(row));
+        BatchHeader.setLeaderEpoch(marker, 0, shard.epoch);
+        append(row, marker);
     }
 
     private void append(int row, ByteBuffer batch) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +124,44 @@ class LogSalvageTest {
         records.checkAll();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostCompactedObjectExposesNoAbortedRecord(boolean losesMarker) throws IOException {
+        PartitionKey compacted = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
+        // These larger records keep the original objects from being rewritten after the compaction.
+        PartitionKey tiered = new PartitionKey(ArchivedShard.TIERED, 1, 0);
+        records.write(compacted, "before", 10);
+        long producerId = records.writeUncommitted(compacted, "aborted");
+        records.write(tiered, "k", 20_000, true);
+        shard.settle();
+        records.abort(compacted, producerId);
+        records.write(tiered, "k", 20_000);
+        shard.settle();
+        records.write(compacted, "after", 10);
+        records.write(tiered, "k", 20_000);
+        shard.settle();
+        shard.leader.compact();
+        shard.settle();
+        records.write(compacted, "dirty", 10); // causes a checkpoint that no longer lists the abort
+        shard.settle();
+        assertThat(catalog().inLogOrder()).hasSize(4);
+        damage(catalog().entries().get(4), -1);
+        if (losesMarker) {
+            damage(catalog().entries().get(1), -1);
+        }
+
+        int lost = salvage().stream().mapToInt(records::forget).sum();
+
+        records.checkAll();
+        assertThat(lost).isEqualTo(losesMarker ? 2 : 1);
+        records.write(compacted, "later", 10);
+        shard.settle();
+        shard.leader.compact();
+        shard.settle(ArchivedShard.ERASE_AFTER_MS);
+        assertThat(shard.leader.status().failure()).isNull();
+        records.checkAll();
+    }
+
     @Test
     void objectAboveTheFrontierIsUploadedAgain() throws IOException {
         for (int i = 0; i < 10; i++) {
@@ -141,7 +180,7 @@ class LogSalvageTest {
                 shard.store,
                 KEYS.clusterId(),
                 0)) {
-            LogSalvage.Result result = salvage.replace(damaged);
+            LogSalvage.Result result = salvage.replace(damaged, LogSalvageTest::isCompacted);
             assertThat(result.missing()).isEmpty();
             result.state().catalog().save(shard.store, KEYS);
         }
@@ -168,6 +207,10 @@ class LogSalvageTest {
             }
         }
         shard.commit();
+    }
+
+    private static boolean isCompacted(Uuid topicId) {
+        return topicId.getMostSignificantBits() == ArchivedShard.COMPACTED;
     }
 
     private Catalog catalog() {
@@ -202,7 +245,7 @@ class LogSalvageTest {
                 install.finish();
             }
             shard.store.delete(damaged.keySet().stream().map(KEYS::segment).toList());
-            LogSalvage.Result result = salvage.replace(damaged);
+            LogSalvage.Result result = salvage.replace(damaged, LogSalvageTest::isCompacted);
             result.state().catalog().save(shard.store, KEYS);
             shard.leader.files.close();
             salvage.apply(result.state(), shard.leader.files.directory);

@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Derives a usable archive from one with damaged objects, in a scratch copy of a restored log. Equal inputs give equal
@@ -88,8 +90,12 @@ public final class LogSalvage implements AutoCloseable {
         return new LogFiles(directory.path().resolve("shards").resolve(Integer.toString(shard)));
     }
 
-    /** Replaces the damaged objects of the installed snapshot. */
-    public Result replace(Map<ObjectName, DamagedObject> damaged) throws IOException {
+    /**
+     * Replaces the damaged objects of the installed snapshot.
+     *
+     * @param compacted tests whether a topic's cleanup policy includes compaction
+     */
+    public Result replace(Map<ObjectName, DamagedObject> damaged, Predicate<Uuid> compacted) throws IOException {
         ArchiveState state = state();
         Catalog catalog = state.catalog();
         List<CatalogEntry> duplicates =
@@ -109,9 +115,11 @@ public final class LogSalvage implements AutoCloseable {
             }
         }
         apply(state.with(catalog.next(catalog.name(), catalog.endLsn(), lost, List.of()), state.catalogLsn()), scratch);
+        Gaps gaps;
+        List<MissingRange> missing = new ArrayList<>();
         try (SharedLog log = scratch.open(shard);
                 Replacements replacements = new Replacements(log, directory, remote, shard)) {
-            Gaps gaps = new Gaps(log.contents(), lost);
+            gaps = new Gaps(log.contents(), lost);
             for (CatalogEntry entry : broken) {
                 if (lost.contains(entry)) {
                     replacements.fill(entry, damaged.get(entry.name()), gaps.in(entry));
@@ -119,10 +127,25 @@ public final class LogSalvage implements AutoCloseable {
                     replacements.rewrite(entry, damaged.get(entry.name()));
                 }
             }
-            Catalog usable = catalog.next(catalog.name(), catalog.endLsn(), broken, replacements.entries());
-            return new Result(
-                    new ArchiveState(usable, state.catalogLsn(), state.frontierLsn(), joined(state.replaced(), lost)),
-                    replacements.missing());
+            catalog = catalog.next(catalog.name(), catalog.endLsn(), broken, replacements.entries());
+            missing.addAll(replacements.missing());
+        }
+        ArchiveState usable =
+                new ArchiveState(catalog, state.catalogLsn(), state.frontierLsn(), joined(state.replaced(), lost));
+        List<CatalogEntry> lostCompacted =
+                lost.stream().filter(CatalogEntry::isCompacted).toList();
+        if (lostCompacted.isEmpty()) {
+            return new Result(usable, missing);
+        }
+        apply(usable, scratch);
+        try (SharedLog log = scratch.open(shard);
+                Replacements replacements = new Replacements(log, directory, remote, shard)) {
+            for (CatalogEntry entry : lostCompacted) {
+                replacements.hideAborts(entry, damaged.get(entry.name()), gaps.in(entry), compacted);
+            }
+            catalog = catalog.next(catalog.name(), catalog.endLsn(), List.of(), replacements.entries());
+            missing.addAll(replacements.missing());
+            return new Result(usable.with(catalog, state.catalogLsn()), missing);
         }
     }
 

@@ -11,9 +11,12 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.merge.CompactionView;
+import io.braid.log.read.PartitionView;
+import io.braid.log.read.PartitionViews;
 import io.braid.log.remote.DamagedObject;
 import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.RemoteStorage;
+import io.braid.log.remote.RemoteWaits;
 import io.braid.log.remote.SegmentData;
 import io.braid.log.remote.StoredObject;
 import io.braid.log.rows.RowCursor;
@@ -34,11 +37,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -49,6 +56,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * consumers would otherwise skip their producers' later transactions. Owned by one thread; blocks.
  */
 final class Replacements implements AutoCloseable {
+    private final PartitionViews views;
     private final CompactionView log;
     private final EpochTable epochs;
     private final TableReader partitions;
@@ -61,7 +69,11 @@ final class Replacements implements AutoCloseable {
     /** The indexes of the objects that the log was opened without, to which later replacements link. */
     private final List<SegmentIndex> filled = new ArrayList<>();
 
+    /** The partitions that {@link #hideAborts} has scanned. */
+    private final Set<PartitionKey> scanned = new HashSet<>();
+
     Replacements(SharedLog log, Path directory, RemoteStorage target, int shard) throws IOException {
+        this.views = log.views();
         this.log = log.contents();
         this.epochs = log.epochs();
         this.partitions = log.tableSnapshot().reader();
@@ -134,7 +146,7 @@ final class Replacements implements AutoCloseable {
         });
     }
 
-    /** Replaces an object whose index is lost. A compacted one gets no replacement, which would hide older runs. */
+    /** Replaces an object whose index is lost. A compacted one is only reported, so that older batches stay readable. */
     void fill(CatalogEntry entry, DamagedObject object, SortedMap<PartitionKey, Gaps.Gap> gaps) throws IOException {
         SegmentInfo info = entry.info();
         try (SortedWriter writer = writer(entry, List.of())) {
@@ -167,6 +179,58 @@ final class Replacements implements AutoCloseable {
                 upload(entry, object, written);
             }
         }
+    }
+
+    /**
+     * Replaces a lost compacted object if it has {@link ExposedAborts}. An empty compacted batch hides each affected
+     * partition up to its last such record. The log must already have the other replacements.
+     */
+    void hideAborts(
+            CatalogEntry entry, DamagedObject object, SortedMap<PartitionKey, Gaps.Gap> gaps, Predicate<Uuid> compacted)
+            throws IOException {
+        try (SortedWriter writer = writer(entry, List.of())) {
+            for (PartitionKey key : gaps.keySet()) {
+                if (continuesAfter(entry, key) || !scanned.add(key)) {
+                    continue;
+                }
+                PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+                PartitionView view = views.of(state);
+                ExposedAborts aborts = new ExposedAborts(state, compacted.test(state.topicId()));
+                long last = RemoteWaits.during(() -> false, () -> aborts.lastOffset(view));
+                if (last >= 0) {
+                    report(state, gaps.get(key).endOffset(), last);
+                    BatchLocation batch = log.index().of(state).floor(last).orElseThrow();
+                    int previous = log.segments()
+                            .compacted()
+                            .previous(entry.run(), entry.info().firstSegment(), key);
+                    writer.begin(key, previous, state.copy());
+                    writer.add(
+                            view.lsnOf(last).orElseThrow(),
+                            placeholders(AbortedRanges.NONE, last, last, batch.leaderEpoch(), batch.maxTimestamp())
+                                    .get(0));
+                }
+            }
+            if (writer.batches() > 0) {
+                SegmentInfo lost = entry.info();
+                SegmentInfo info = new SegmentInfo(
+                        lost.firstSegment(),
+                        lost.lastSegment(),
+                        writer.firstLsn(),
+                        writer.endLsn(),
+                        0,
+                        lost.sealedMs(),
+                        CatalogEntry.SHARED);
+                upload(entry, object, writer.complete(info, entry.run(), this::older));
+            }
+        }
+    }
+
+    /** Returns whether a later object of the same run has the partition, and therefore still hides its old batches. */
+    private boolean continuesAfter(CatalogEntry lost, PartitionKey key) {
+        return log.segments().compacted().members().stream()
+                .anyMatch(member -> member.run() == lost.run()
+                        && member.segment().ordinal() > lost.info().firstSegment()
+                        && member.first().equals(key));
     }
 
     /** Returns the abort markers of an inclusive range, and a batch for its last offset. */

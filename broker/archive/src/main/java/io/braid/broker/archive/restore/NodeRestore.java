@@ -7,6 +7,8 @@ import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.point.ShardBackup;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicSettingsCache;
 import io.braid.controller.MetadataState;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
@@ -128,9 +130,11 @@ public record NodeRestore(
         AtomicLong doneBytes = new AtomicLong();
         LongConsumer advance = bytes -> progress.report(doneBytes.addAndGet(bytes), totalBytes);
         ArchiveCopy archive = new ArchiveCopy(runtime, source.store(), target, plan, directories.scratch(), advance);
+        TopicSettingsCache settings = new TopicSettingsCache(
+                new TopicConfigs(config.values()), config.node().nodeId());
         for (int i = 0; i < shards.size(); i++) {
             ShardBackup shard = shards.get(i);
-            new ReplicaRestore(runtime, disk, archive, image, shard, directories.log(i))
+            new ReplicaRestore(runtime, disk, archive, image, settings, shard, directories.log(i))
                     .run(options.partial())
                     .forEach(options.missing());
             advance.accept(shard.storedBytes() - shard.archivedBytes());

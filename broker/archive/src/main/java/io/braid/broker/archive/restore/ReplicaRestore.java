@@ -4,6 +4,7 @@ import io.braid.broker.archive.point.Damage;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.point.ShardBackup;
+import io.braid.broker.config.TopicSettingsCache;
 import io.braid.image.ClusterImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.catalog.ArchiveState;
@@ -30,6 +31,7 @@ record ReplicaRestore(
         DiskDriver disk,
         ArchiveCopy archive,
         ClusterImage image,
+        TopicSettingsCache settings,
         ShardBackup shard,
         LogDirectory directory) {
     /** Returns a line for each range of missing offsets, which only a partial restore accepts. */
@@ -90,7 +92,8 @@ record ReplicaRestore(
                 result = salvage.replace(
                         catalog.isPresent()
                                 ? damaged
-                                : archive.copy(shard.shardId(), salvage.state().catalog(), damage));
+                                : archive.copy(shard.shardId(), salvage.state().catalog(), damage),
+                        this::isCompacted);
             } else {
                 directory.drop(shard.shardId());
                 result = salvage.fromArchive(catalog.orElse(ArchiveState.NONE.catalog()), damaged.keySet());
@@ -103,6 +106,12 @@ record ReplicaRestore(
             }
             return lines;
         }
+    }
+
+    private boolean isCompacted(Uuid topicId) {
+        return image.topic(topicId)
+                .filter(topic -> settings.of(image, topic).compact())
+                .isPresent();
     }
 
     /** Adds the shard's partitions of which the archive has no record. */

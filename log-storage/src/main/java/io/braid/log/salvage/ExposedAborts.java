@@ -1,0 +1,78 @@
+package io.braid.log.salvage;
+
+import io.braid.log.entry.EntryRun;
+import io.braid.log.read.PartitionView;
+import io.braid.log.table.PartitionState;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.EndOfTransaction;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Finds aborted records that the loss of a compacted object has exposed in older segments. The log stopped listing their
+ * transactions when it was compacted, so consumers would treat them as committed. Used once, by one thread; blocks.
+ */
+final class ExposedAborts {
+    private static final int READ_BYTES = 1 << 20;
+
+    private final PartitionState state;
+    private final boolean compacted;
+
+    /** The last offset of each producer's unlisted transaction, until the scan reaches its marker. */
+    private final Map<Long, Long> undecided = new HashMap<>();
+
+    private long last = -1;
+
+    /** @param compacted whether the topic is compacted, so that a gap may contain the marker of an unlisted abort */
+    ExposedAborts(PartitionState state, boolean compacted) {
+        this.state = state;
+        this.compacted = compacted;
+    }
+
+    /** Returns the last offset that may belong to an unlisted aborted transaction, or -1. */
+    long lastOffset(PartitionView view) throws IOException {
+        long next = Math.max(state.logStartOffset(), view.compactedEnd());
+        while (next < state.firstOpenOffset()) {
+            ByteBuffer batches = EntryRun.takeBytes(
+                    view.read(next, READ_BYTES, true, state.firstOpenOffset(), PooledByteBufAllocator.DEFAULT));
+            if (batches.limit() == 0) {
+                onGap();
+                break;
+            }
+            for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                boolean empty = BatchHeader.count(batches, at) == 0;
+                if (empty || BatchHeader.baseOffset(batches, at) > next) {
+                    onGap();
+                }
+                if (!empty && BatchHeader.isTransactional(batches, at)) {
+                    onTransactional(batches, at);
+                }
+                next = BatchHeader.lastOffset(batches, at) + 1;
+            }
+        }
+        return last;
+    }
+
+    private void onTransactional(ByteBuffer batches, int at) {
+        long producerId = BatchHeader.producerId(batches, at);
+        if (BatchHeader.isControl(batches, at)) {
+            Long offset = undecided.remove(producerId);
+            if (offset != null && !EndOfTransaction.commits(batches, at)) {
+                last = Math.max(last, offset);
+            }
+        } else if (!state.aborted().contains(producerId, BatchHeader.baseOffset(batches, at))) {
+            undecided.put(producerId, BatchHeader.lastOffset(batches, at));
+        }
+    }
+
+    private void onGap() {
+        if (compacted && !undecided.isEmpty()) {
+            last = Math.max(last, Collections.max(undecided.values()));
+        }
+        undecided.clear();
+    }
+}
