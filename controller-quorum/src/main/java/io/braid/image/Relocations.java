@@ -74,6 +74,11 @@ public final class Relocations {
         return nextStoredAs;
     }
 
+    /** Returns whether a move has ever created a copy, even one that has been released since. */
+    public boolean hasCreatedCopies() {
+        return nextStoredAs > PartitionKey.FIRST_MOVED;
+    }
+
     /** Returns a partition's exception, or null. */
     public Relocation get(int partition) {
         return isEmpty() ? null : byPartition.get(partition);

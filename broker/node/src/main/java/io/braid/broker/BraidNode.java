@@ -10,6 +10,7 @@ import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.shard.LogDirectories;
+import io.braid.broker.shard.Shards;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.image.ClusterImage;
@@ -204,6 +205,11 @@ public final class BraidNode implements AutoCloseable {
 
     ArchiveRole archive() {
         return archive;
+    }
+
+    /** Returns the shards of a node that is a broker. */
+    Shards shards() {
+        return broker.shards();
     }
 
     private void closeAll() {

@@ -7,6 +7,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.http.HttpService;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.Endpoint;
@@ -141,6 +142,10 @@ final class BrokerRole implements AutoCloseable {
 
     SessionMetadata metadata() {
         return metadata;
+    }
+
+    Shards shards() {
+        return components.node().shards();
     }
 
     long brokerEpoch() {

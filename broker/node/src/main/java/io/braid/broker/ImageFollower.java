@@ -78,13 +78,15 @@ final class ImageFollower implements Component {
         }));
     }
 
-    /** Passes each topic to the shards that hold its partitions. */
+    /** Passes each topic to the shards that may hold its partitions. */
     private void deleteTopics(List<TopicImage> topics) {
         Map<Integer, Set<Uuid>> byShard = new HashMap<>();
         int count = 0;
         for (TopicImage topic : topics) {
             Uuid id = topic.id();
-            for (int shardId : topic.shardIds()) {
+            // A released copy keeps its partition state in a shard that the metadata no longer lists.
+            List<Integer> shardIds = topic.relocations().hasCreatedCopies() ? shards.ids() : topic.shardIds();
+            for (int shardId : shardIds) {
                 byShard.computeIfAbsent(shardId, unused -> new HashSet<>()).add(id);
                 count++;
             }

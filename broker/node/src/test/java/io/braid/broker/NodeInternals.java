@@ -5,6 +5,8 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 
 /** Gives tests in other packages the state of a node that no request returns. */
 public final class NodeInternals {
@@ -22,6 +24,15 @@ public final class NodeInternals {
     /** Returns the version of the broker's metadata image. */
     public static long imageVersion(BraidNode node) {
         return node.metadata().image().version();
+    }
+
+    /** Returns the number of the broker's shards that have partition state for a topic. */
+    public static long shardsWithState(BraidNode node, Uuid topic) {
+        long msb = topic.getMostSignificantBits();
+        long lsb = topic.getLeastSignificantBits();
+        CompletableFuture<Long> count = new CompletableFuture<>();
+        node.shards().total(log -> log.partitions().allOfTopicMatch(msb, lsb, row -> false) ? 0 : 1, count::complete);
+        return count.join();
     }
 
     /** Returns the totals of the broker's downloads from the object store. */

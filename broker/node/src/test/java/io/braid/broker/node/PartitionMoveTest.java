@@ -2,6 +2,7 @@ package io.braid.broker.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.OffsetRangesResponse;
 import io.braid.broker.peer.ReplicationApis;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,6 +32,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -121,6 +124,25 @@ class PartitionMoveTest {
             send(producer, "deleted", "d");
         }
         assertThat(read("deleted")).extracting(ConsumerRecord::offset).containsExactly(3L);
+    }
+
+    @Test
+    void topicDeletionReachesTheShardOfAReleasedCopy() throws Exception {
+        cluster.createTopic("released", 1, Map.of());
+        try (var producer = producer(client())) {
+            send(producer, "released", "a");
+        }
+        moves.move("released", 0);
+        moves.move("released", 0);
+        moves.awaitState("released", 0, now -> !now.isActive());
+        Uuid id = moves.image().topic("released").orElseThrow().id();
+        Callable<Long> shards =
+                () -> NodeInternals.shardsWithState(cluster.node(1).node(), id);
+        Waits.await("the state of all three copies").until(shards, count -> count == 3);
+
+        cluster.admin().deleteTopics(List.of("released")).all().get();
+
+        Waits.await("the deletion of all copies").until(shards, count -> count == 0);
     }
 
     @Test
