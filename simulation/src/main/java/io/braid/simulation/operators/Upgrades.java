@@ -3,9 +3,12 @@ package io.braid.simulation.operators;
 import io.braid.broker.handler.MetadataFeature;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.kernel.SimProcess;
 import java.util.Map;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -29,6 +32,7 @@ final class Upgrades {
             Map.entry("tokens", MetadataVersion.DELEGATION_TOKENS));
 
     private final Cluster cluster;
+    private boolean enablingRecovery;
 
     Upgrades(Cluster cluster) {
         this.cluster = cluster;
@@ -43,6 +47,16 @@ final class Upgrades {
             }
             return call.proceed();
         });
+        SimProcess operator = SimProcess.current();
+        // At older levels, a shard with an empty ISR stays offline until an operator intervenes.
+        Probes.after("io.braid.broker.shard.replica.LogComparison.isDue", call -> {
+            if (!enablingRecovery
+                    && call.argument(ShardImage.class).isr().isEmpty()
+                    && call.argument(ClusterImage.class).metadataVersion() < MetadataVersion.LOG_COMPARISON) {
+                enablingRecovery = true;
+                operator.start("enable recovery elections", () -> reach(MetadataVersion.LOG_COMPARISON));
+            }
+        });
     }
 
     void raise(SeededRandom random) throws InterruptedException {
@@ -50,9 +64,13 @@ final class Upgrades {
     }
 
     void finish() throws Exception {
-        cluster.world.await("the latest metadata.version", () -> {
-            raiseTo(MetadataVersion.LATEST);
-            return cluster.image().metadataVersion() == MetadataVersion.LATEST;
+        reach(MetadataVersion.LATEST);
+    }
+
+    private void reach(short level) throws Exception {
+        cluster.world.await("metadata.version " + level, () -> {
+            raiseTo(level);
+            return cluster.image().metadataVersion() >= level;
         });
     }
 

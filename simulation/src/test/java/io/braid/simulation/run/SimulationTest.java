@@ -34,6 +34,24 @@ class SimulationTest {
         }
     }
 
+    /** The only action cuts the power of all machines, at a metadata.version that has no recovery elections. */
+    @Test
+    void operatorUpgradesAClusterThatNeedsARecoveryElection() {
+        Plan plan =
+                Plan.of(6002, "empty-topics,operators", "none").withSteps(3_600).withOnly(List.of(10_440));
+        List<String> trace = new ArrayList<>();
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            Outcome outcome = simulator.run(plan, trace::add);
+            assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        }
+        List<String> events =
+                List.of("power loss", "raise metadata.version", "event=recovery_election", "the faults end");
+        assertThat(trace.stream()
+                        .flatMap(line -> events.stream().filter(line::contains))
+                        .distinct())
+                .containsExactlyElementsOf(events);
+    }
+
     private static List<String> passingTrace(Simulator simulator, long seed, String features) {
         List<String> trace = new ArrayList<>();
         Outcome outcome = simulator.run(Plan.of(seed, features, "none").withSteps(STEPS), trace::add);
