@@ -101,7 +101,7 @@ final class ReplicaServing {
         serveWaiting();
     }
 
-    /** Re-evaluates all waiting fetches after a leader change, an append or a truncation. */
+    /** Re-evaluates all waiting fetches after an assignment, an append or a truncation. */
     void serveWaiting() {
         if (!waiting.isEmpty()) {
             List<Served> all = List.copyOf(waiting.values());
@@ -122,7 +122,10 @@ final class ReplicaServing {
 
     private void serveOrWait(Served served) {
         FetchResult response = replica.respond(served.fetch());
-        if (replica.hasEntriesFor(served.fetch(), response)) {
+        if (response.matches() && !replica.tracks(served.fetch())) {
+            // The follower has left the ISR since this fetch arrived, and must report its position again.
+            served.response().accept(response.failed(Errors.UNKNOWN_LEADER_EPOCH));
+        } else if (replica.hasEntriesFor(served.fetch(), response)) {
             EntryReader reader = readers.computeIfAbsent(served.fetch().brokerId(), id -> new EntryReader());
             EntryView view = log.entries();
             thread.handOff(served.reads(), () -> read(served, response, reader, view, 1));

@@ -262,6 +262,8 @@ final class ShardHost implements TransactionParticipant.Host {
             logRole(assignment);
             notifier.onRoleChanged();
             followers.onRoleChanged(nowMs);
+        } else {
+            followers.serveWaiting();
         }
         flush.requestIfBehind();
         markDirty();

@@ -4,6 +4,7 @@ import static io.braid.broker.shard.TwoBrokers.WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command;
 import io.braid.image.ShardImage;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,20 @@ class DeferredRecoveryTest {
         brokers.swap();
         brokers.apply();
 
+        rejoinAfterOutage();
+    }
+
+    @Test
+    void withdrawnFollowerRejoinsOnlyAfterANewFetch() throws Exception {
+        int id = brokers.followerId();
+        CompletableFuture<FetchResult> waiting = brokers.waitingFetch(
+                brokers.position().fetch(id, brokers.brokerEpochs[id], 1 << 20), (shard, epoch, lsn) -> {});
+        down = true;
+        restartFollower();
+        pollUntil(() -> shard().isr().size() == 1);
+        brokers.apply();
+
+        assertThat(waiting.get().error()).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
         rejoinAfterOutage();
     }
 

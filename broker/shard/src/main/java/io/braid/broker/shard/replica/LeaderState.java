@@ -60,9 +60,19 @@ final class LeaderState {
         return inSyncCount() >= Math.min(minInSyncReplicas, assignment.settledReplicas());
     }
 
-    /** Applies a newer assignment in the same epoch. */
+    /**
+     * Applies a newer assignment in the same epoch. A follower that has left the ISR may have failed or lost entries, so
+     * its earlier acknowledgments no longer count.
+     */
     void assign(ShardAssignment newer, long nowMs) {
         assignment = newer;
+        if (newer.version() > inSync.version()) {
+            for (int member : inSync.union()) {
+                if (!newer.inSync().contains(member)) {
+                    followers.computeIfPresent(member, (id, old) -> new FollowerProgress(id, old.brokerEpoch(), nowMs));
+                }
+            }
+        }
         inSync.onImage(newer.version(), newer.inSync());
         trackReplicas(nowMs);
         proposeNotBeforeMs = 0;

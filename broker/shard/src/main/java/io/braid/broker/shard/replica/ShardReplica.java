@@ -597,6 +597,11 @@ public final class ShardReplica {
         return responder.respond(leader, assignment, commit.commitLsn(), fetch);
     }
 
+    /** Returns whether this leader still counts the position of a fetch that {@link #onFetch} has recorded. */
+    public boolean tracks(ReplicaFetch fetch) {
+        return leader != null && leader.matched(fetch);
+    }
+
     /** Returns whether the response should include the entries from {@code fetchLsn} on. */
     public boolean hasEntriesFor(ReplicaFetch fetch, FetchResult response) {
         return responder.hasEntriesFor(fetch, response);

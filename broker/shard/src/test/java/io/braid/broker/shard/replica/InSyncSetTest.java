@@ -44,6 +44,22 @@ class InSyncSetTest {
     }
 
     @Test
+    void followerThatLostEntriesDoesNotRejoinOnEarlierAcknowledgments() throws Exception {
+        lead(5, 1, 2);
+        f.write(leader, TestBatches.plain(0, 1, 0));
+        f.request(leader, f.fetch(2, 5, 2, 5));
+
+        lead(5, 1);
+        leader.tick(f.nowMs);
+        assertThat(leader.proposal(f.nowMs)).isEmpty();
+        f.request(leader, f.fetch(2, 5, 1, 5));
+        assertThat(leader.proposal(f.nowMs)).isEmpty();
+
+        f.request(leader, f.fetch(2, 5, 2, 5));
+        assertThat(leader.proposal(f.nowMs)).isPresent();
+    }
+
+    @Test
     void deadOrFencedIncarnationIsNotProposed() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 1, 0));
@@ -118,6 +134,7 @@ class InSyncSetTest {
         leader.onProposalResult(proposal, Errors.INVALID_UPDATE_VERSION, f.nowMs);
         assertThat(leader.proposal(f.nowMs + 1000)).isEmpty();
         lead(5, 1);
+        f.request(leader, f.fetch(2, 5, 2, 5));
 
         Optional<Command.AlterShard> again = leader.proposal(f.nowMs + 1000);
         assertThat(again).isPresent();
