@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -51,6 +52,7 @@ final class CompiledJsonSchema extends SchemaLoader {
     private final Map<String, JsonPattern> patterns = new ConcurrentHashMap<>();
     private final Map<String, String> references;
     private final Schema root;
+    private final Predicate<JsonNode> shortcut;
 
     CompiledJsonSchema(String text, Map<String, String> references) throws IOException {
         super(List.of(), List.of());
@@ -69,6 +71,7 @@ final class CompiledJsonSchema extends SchemaLoader {
                         .build())
                 .build()
                 .getSchema(SchemaLocation.of(BASE + "~"), JsonTrees.schema(text));
+        this.shortcut = JsonShortcut.of(root.getSchemaNode());
         for (RefValidator ref = unresolved.poll(); ref != null; ref = unresolved.poll()) {
             if (ref.getSchemaRef().getSchema() == null) {
                 throw new SchemaException("the $ref " + ref.getSchemaNode() + " has no target");
@@ -89,6 +92,12 @@ final class CompiledJsonSchema extends SchemaLoader {
 
     Schema root() {
         return root;
+    }
+
+    void validate(JsonNode value, WorkBudget work) throws SchemaException {
+        if (!shortcut.test(value)) {
+            JsonEvaluation.validate(root, value, work);
+        }
     }
 
     JsonPattern pattern(String regex) {

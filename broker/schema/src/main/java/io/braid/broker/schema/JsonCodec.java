@@ -82,12 +82,13 @@ final class JsonCodec implements Codec {
         if (json.indexOf(REPLACEMENT_CHARACTER) >= 0 && !Arrays.equals(bytes, json.getBytes(StandardCharsets.UTF_8))) {
             throw new SchemaException("the payload is not valid UTF-8");
         }
-        JsonEvaluation.validate(compiled().root(), JsonTrees.payload(json), budget);
+        budget.spend(bytes.length / 16);
+        compiled().validate(JsonTrees.payload(json), budget);
     }
 
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
-        JsonEvaluation.validate(compiled().root(), JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
+        compiled().validate(JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
         StringWriter compact = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(compact)) {
             copy(json, out);
