@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * from the shards that have updates, and completes the oldest parked request as soon as there are entries, an error or
  * a divergence. Each shard on which the follower is caught up has a waiting fetch, which the next append completes.
  *
- * <p>A new commit LSN without entries waits a few milliseconds for entries to accompany it. While a response is
+ * <p>A new commit LSN without entries waits briefly for entries to accompany it. While a response is
  * unacknowledged, small amounts of entries are held back. Under load, a response therefore carries the entries of one
  * round trip, while an entry on an idle shard is sent immediately.
  *
@@ -53,7 +53,9 @@ final class LeaderSession {
     private static final int MIN_READ_BYTES = 64 << 10;
 
     private static final int MAX_READ_BYTES = 1 << 20;
-    private static final long COMMIT_NOTICE_DELAY_MS = 5;
+
+    /** Long enough for the next entries of a moderately busy shard to carry the commit LSN. */
+    private static final long COMMIT_NOTICE_DELAY_MS = 50;
 
     /** A smaller response is delayed briefly while earlier entries are unacknowledged. */
     private static final int MIN_RESPONSE_BYTES = 64 << 10;
