@@ -53,7 +53,72 @@ import io.braid.protocol.message.MalformedException;
 import java.util.List;
 import java.util.Optional;
 
-/** The binary format of commands in Raft entries, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary format of commands in Raft entries. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <p>A level is the minimum {@code metadata.version}. {@code MoveCodecs}, {@code MirrorCodecs}, {@code RestoreCodecs}
+ * and {@code SchemaCodecs} describe the nested values.
+ *
+ * <pre>
+ * Type          Command                     Fields
+ * 1             CreateCluster               cluster id string, metadata.version varint
+ * 2             RaiseMetadataVersion        metadata.version varint
+ * 3             RegisterBroker              broker id varint, incarnation uuid, boot id string, directory ids list of
+ *                                             uuid, endpoints list of (listener string, host string, port varint),
+ *                                             rack (bool, string if true), features list of (name string, min varint,
+ *                                             max varint), clean-shutdown epoch signed
+ * 4             UnfenceBroker               broker id varint, broker epoch varlong
+ * 5             FenceBroker                 broker id varint, broker epoch varlong
+ * 6             UnregisterBroker            broker id varint
+ * 7             CreateTopics                shards per pool varint (0: default), minimum brokers for a replicated pool
+ *                                             varint, validate-only bool, list of (id uuid, name string, partitions
+ *                                             signed (-1: one partition, from level 4), replication factor signed (-1:
+ *                                             the default), internal bool, compacted bool, configs list of (key,
+ *                                             value))
+ * 7, version 1  CreateTopics with           list of (topic as in version 0, assignment), policy, validate-only bool.
+ *                 assignments                 Level 14
+ * 8             DeleteTopics                list of (name string, id uuid); the id applies if the name is empty
+ * 9             CreatePartitions            validate-only bool, list of (topic string, new count signed)
+ * 9, version 1  CreatePartitions            list of (topic string, new count signed, assignment), policy,
+ *                                             validate-only bool. Level 14
+ * 10            AlterConfigs                validate-only bool, list of (resource type byte, name string, replace-all
+ *                                             bool, list of (kind byte: 0 set, 1 delete, 2 append, 3 subtract; key,
+ *                                             value, inherited list: strings))
+ * 11            AllocateProducerIds         broker id varint, broker epoch varlong
+ * 12            AlterShard                  broker id varint, broker epoch varlong, shard id varint, leader epoch
+ *                                             varint, version varint, ISR list of (broker id varint, broker epoch
+ *                                             varlong); a member leaves the ISR by omitting itself
+ * 13            ElectLeaders                election byte (0 preferred, 1 unclean), shard ids list of varint (empty:
+ *                                             all)
+ * 14            AlterPool                   pool id varint, replication factor varint (0: unchanged), unclean election
+ *                                             byte (0 off, 1 on, 2 unchanged)
+ * 15            AlterControllers            previous and new controllers: lists of (node id varint, generation varint,
+ *                                             host string, controller port varint, raft port varint, joined bool)
+ * 16            MoveShards                  list of (shard id varint, replicas list of varint). Level 2
+ * 17            CordonBroker                broker id varint, cordoned bool. Level 2
+ * 18            AlterShards                 broker id varint, broker epoch varlong, list of (shard id varint, leader
+ *                                             epoch varint, version varint, ISR list as in AlterShard). Level 5
+ * 19            AlterAcls                   bool (true: create, false: delete), list of (resource, principal string,
+ *                                             host string, operation byte, permission byte). Level 7
+ * 20            DeleteEmptyTopics           list of (topic id uuid, list of (shard id varint, leader epoch varint)).
+ *                                             Level 8
+ * 21            CreateDelegationToken       token, maximum tokens per owner varint. Level 10
+ * 22            SetDelegationTokenExpiry    token id string, current time int64, expiry time int64. Level 10
+ * 23            DeleteDelegationTokens      list of token id strings, latest expiry time to delete int64. Level 10
+ * 24            Mirror                      link id uuid, then a mirror change with its own type, version and tagged
+ *                                             fields. Level 11
+ * 25            RecoverShard                shard id varint, shard version varint, leader varint, broker epochs of the
+ *                                             replicas list of varlong. Level 14
+ * 26            MovePartitions              list of (topic id uuid, partition signed, action with its own type,
+ *                                             version and tagged fields), policy. Level 14
+ * 27            RemoveShards                shard ids list of varint. Level 14
+ * 28            AlterRestore                restore, previous driver signed (-1 for a new restore). Level 15
+ * 29            CreateRestoredTopics        restore id long, replaced topic ids list of uuid, a CreateTopics command.
+ *                                             Level 15
+ * 30            DemoteBroker                broker id varint, broker epoch varlong, demoted bool. Level 15
+ * 31            AlterSchemas                change, owner string, byte limit int64. Level 15
+ * </pre>
+ */
 public final class CommandCodec {
     private static final int PROPOSAL_VERSION = 0;
     private static final int MIRROR = 24;

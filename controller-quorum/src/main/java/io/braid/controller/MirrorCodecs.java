@@ -29,7 +29,35 @@ import io.braid.image.TopicMirror;
 import io.braid.image.TopicScope;
 import io.braid.image.TopicScopes;
 
-/** The binary formats of links and of their changes, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary formats of links and of their changes. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <pre>
+ * Value                           Fields
+ * Link                            id uuid, name string, source, list of prefixes, bytes per second varlong, paused
+ *                                   bool, generation varint, list of promoted scopes, list of promotions
+ * Source                          bootstrap servers string, client settings as a list of (key, value), unencrypted;
+ *                                   cluster id string
+ * Scope                           name string, prefixed bool
+ * Promotion                       id varlong, scope, forced bool, phase byte (0 waiting, 1 fencing, 2 finishing, 3
+ *                                   done), step varint, list of report lines
+ * Mirror state                    link id uuid, link name string, state byte (0 mirroring, 2 stopping, 3 promoted), id
+ *                                   mask uuid, list of (partition signed, fault string)
+ * Change 1, CreateLink            name string, source, list of prefixes, bytes per second varlong
+ * Change 2, AlterLink             source, prefixes, bytes per second and paused, each preceded by a bool and omitted
+ *                                   if it is false
+ * Change 3, DeleteLink            None
+ * Change 4, CreateMirroredTopics  a CreateTopics command, source ids bool
+ * Change 5, Sync                  a CreatePartitions, AlterConfigs, AlterAcls or CreateTopics command
+ * Change 6, SetFaults             list of (topic id uuid, partition signed, fault string)
+ * Change 7, Promote               scope, force bool
+ * Change 8, CancelPromotion       scope
+ * Change 9, AdvancePromotion      promotion id varlong, step varint, phase byte, list of report lines
+ * Change 10, SetTopicStates       promotion id varlong, step varint, state byte, list of topic ids
+ * Change 11, SetAllStates         promotion id varlong, step varint, state byte. Level 15
+ * Change 12, DeleteOrphans        list of topic ids, next generation bool. Level 15
+ * </pre>
+ */
 public final class MirrorCodecs {
     static final Codec<MirrorState> STATE = byId(MirrorState::id, MirrorState::of);
     private static final Codec<Promotion.Phase> PHASE = byId(Promotion.Phase::id, Promotion.Phase::of);

@@ -15,7 +15,28 @@ import io.braid.image.Relocations;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 
-/** The binary formats of partition moves, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary formats of partition moves. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <pre>
+ * Value                             Fields
+ * Policy                            shards per pool, minimum brokers, maximum pinned shards: varints
+ * Assignment                        list of replica lists, each a list of signed; empty if there is none
+ * Location                          shard id varint, stored number signed (-1: not begun)
+ * Relocations                       list of relocations, next stored number varint
+ * Relocation                        partition varint, home location, epoch offset varint, first viewed offset varlong,
+ *                                     move (bool; if true, target location, source epoch signed, automatic bool),
+ *                                     leftovers list of (location, first viewed offset varlong; 2^63 - 1: none)
+ * Action 1, ToShard                 shard id varint, automatic bool
+ * Action 2, ToReplicas              list of signed
+ * Action 3, Cancel; action 6,       None
+ *   ForgetViews
+ * Action 4, Begin                   source location, source epoch signed, replaced location
+ * Action 5, Switch                  target location, target epoch signed, end offset varlong
+ * Action 7, Release                 location
+ * Action 8, ToReplicationFactor     signed
+ * </pre>
+ */
 final class MoveCodecs {
     private static final Codec<Location> LOCATION = record(Location.class, VARINT, SINT32);
     private static final Formats<MoveStep.Action> ACTIONS = new Formats<MoveStep.Action>("move step")

@@ -46,7 +46,94 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
-/** The binary format of records, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary format of records. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <p>A level is the minimum {@code metadata.version}. {@code MoveCodecs}, {@code MirrorCodecs}, {@code RestoreCodecs}
+ * and {@code SchemaCodecs} describe the nested values.
+ *
+ * <pre>
+ * Type           Record                      Fields
+ * 1              ClusterCreated              cluster id string, metadata.version varint
+ * 2              MetadataVersionRaised       metadata.version varint
+ * 3              BrokerRegistered            broker id varint, broker epoch varlong, incarnation uuid, boot id,
+ *                                              directory ids, endpoints, rack, features as in RegisterBroker, fenced
+ *                                              bool
+ * 4              BrokerUnfenced              broker id varint
+ * 5              BrokerFenced                broker id varint
+ * 6              BrokerUnregistered          broker id varint
+ * 7              PoolCreated                 pool id varint, class byte (0 ordinary, 1 internal and compacted, 2
+ *                                              pinned), replication factor varint, rack-aware bool
+ * 8              ShardChanged                shard id varint (pool id x 65,536 + index), replicas list of varint, ISR
+ *                                              list of varint, leader signed (-1 none), leader epoch varint, version
+ *                                              varint, last known leader signed
+ * 8, version 1   ShardChanged during a move  as version 0, then adding replicas list of varint, removing replicas list
+ *                                              of varint
+ * 9              TopicCreated                id uuid, name string, partitions varint, internal bool, placements,
+ *                                              configs list of (key, value). Version 1 (level 11) adds the mirror
+ *                                              state. Version 2 (level 14) precedes it with a bool and omits it if
+ *                                              that is false, then adds relocations
+ * 10             TopicDeleted                topic id uuid
+ * 11             PartitionsAdded             topic id uuid, new count varint, placements
+ * 12             TopicConfigsChanged         topic id uuid, all current configs
+ * 13             ConfigsChanged              resource type byte, name string, all current configs
+ * 14             ProducerIdsAllocated        next producer id varlong
+ * 15             PoolChanged                 pool id varint, replication factor varint, unclean election bool
+ * 15, version 1  PoolChanged while replicas  pool id varint, replication factor varint, target replication factor
+ *                  are being added             varint, unclean election bool. Level 4
+ * 16             ControllersChanged          all current controllers, as in AlterControllers
+ * 17             BrokerCordoned              broker id varint, cordoned bool
+ * 18             AclsChanged                 principal string, resource, the principal's current ACLs on the resource:
+ *                                              list of (host string, allowed operations varint, denied operations
+ *                                              varint). Level 7
+ * 19             DelegationTokenChanged      token. Level 10
+ * 20             DelegationTokenDeleted      token id string. Level 10
+ * 21             MirrorLinkChanged           link. Level 11
+ * 22             MirrorLinkDeleted           link id uuid. Level 11
+ * 23             TopicMirrorChanged          topic id uuid, mirror state. Level 11
+ * 24             RelocationsChanged          topic id uuid, the changed relocations. Level 14
+ * 25             PoolRemoved                 pool id varint. A snapshot has it if the highest pool was removed. Level
+ *                                              14
+ * 26             MirrorStatesChanged         link id uuid, prefix string, state byte. Applies to all topics with the
+ *                                              prefix that the link mirrors. Level 15
+ * 27             RestoreChanged              restore. The 33rd restore replaces the one that finished first. Level 15
+ * 28             BrokerDemoted               broker id varint, demoted bool. BrokerRegistered clears it. Level 15
+ * 29             SchemasChanged              schema record. Level 15
+ * </pre>
+ *
+ * <p>A token is its id, owner and requester as strings, a list of renewer strings, and the issue, expiry and maximum
+ * times as int64 epoch milliseconds. Users are stored without {@code User:}. The HMAC is not stored.
+ *
+ * <p>An ACL resource is a type byte, a prefixed bool and a name string. Types, operations and permissions use Kafka's
+ * codes; in a set of operations, bit n represents code n.
+ *
+ * <p>Placements are a list of (from partition, pool, first shard, stride, modulus), all varints. Partition {@code p}
+ * is in shard {@code pool[(first + (p - from) * stride) mod modulus]}, using the last placement with
+ * {@code from <= p}.
+ *
+ * <p>A batch of records sent to a broker is: previous version varlong, new version varlong, list of records, tagged
+ * fields. From level 15, tag 0 is the origin, a long: the XOR of the halves of the command's client uuid, plus its
+ * sequence.
+ *
+ * <p>ConfigsChanged uses these resource types in addition to Kafka's. Release 0.2.0 stores but ignores types 125 and
+ * 126.
+ *
+ * <pre>
+ * Type  Content
+ * 100   Client quotas (level 7), with URL-encoded names such as client-id=&lt;default&gt;,user=alice
+ * 101   Prefix quotas; the name is the prefix
+ * 102   Prefix rules (level 8)
+ * 103   The ACLs and quotas that a mirror link has created (level 11). LINK_ID acl DIGEST has copied=true; see
+ *         AclChanges.key for the digest. LINK_ID quota TYPE NAME has the values that the link last wrote to that
+ *         resource. LINK_ID view NAME has a copied view's id and source.id
+ * 110   Share group subscriptions (level 15). The name is BUCKET GROUP, where the bucket is the topic name's
+ *         String.hashCode modulo 32. Each key is a topic name, and its value lists TOPIC_ID:PARTITIONS or missing, as
+ *         brokers saw it at the time
+ * 125   The secret and salt formats from which brokers derive credentials for unknown users (DecoyCredentials)
+ * 126   For each user, the mechanism that was set last, if it is SCRAM-SHA-512
+ * 127   Users (level 7), with SCRAM mechanisms as keys
+ * </pre>
+ */
 public final class RecordCodec {
     private static final Codec<BrokerImage> BROKER = leading(
             BrokerImage.class,

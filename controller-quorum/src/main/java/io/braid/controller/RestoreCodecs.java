@@ -13,7 +13,20 @@ import io.braid.image.RestoreSpec;
 import io.braid.protocol.message.MalformedException;
 import java.util.List;
 
-/** The binary formats of restores, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary formats of restores. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <pre>
+ * restore   id long, request, point string, driver varint, phase varint, progress, error string
+ * request   name string, prefixed bool, new name string, shards list of varint, groups bool,
+ *           on conflict varint (0 fail, 1 skip, 2 replace)
+ * phase     0 creating, 1 copying, 2 done, 3 canceling, 4 canceled
+ * progress  topics, skipped topics, finished shards and shards as varints; copied bytes, downloaded bytes, offsets and
+ *           omissions as varlongs; list of strings
+ * </pre>
+ *
+ * <p>{@code Restore.idFor} defines the ids of the topics that a restore creates.
+ */
 public final class RestoreCodecs {
     public static final Codec<RestoreSpec> SPEC = record(
             RestoreSpec.class, MirrorCodecs.SCOPE, STRING, VARINT.list(), BOOL, oneOf(RestoreSpec.OnConflict.values()));

@@ -13,7 +13,13 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The binary format of command results, in snapshots and in responses to brokers. */
+/**
+ * The binary format of command results, in snapshots and in responses to brokers.
+ *
+ * <p>A result is: version varint = 0, error code signed, message string, metadata version varlong, value varlong, list
+ * of (error signed, message string, name string, id uuid, partitions signed, replication factor signed), tagged
+ * fields.
+ */
 public final class ResultCodec {
     private static final int VERSION = 0;
     private static final Codec<Errors> ERROR =

@@ -13,7 +13,30 @@ import io.braid.image.SchemaReference;
 import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
 
-/** The binary formats of the schema registry, as described in docs/internals/on-disk-format.md. */
+/**
+ * The binary formats of the schema registry. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <p>Changes and schema records have a type, a version and tagged fields, like commands. Schema ids and version
+ * numbers are signed. The subject "" has the global settings. An owner is a principal, "", or a NUL character followed
+ * by {@code link ID}. Decision 60 explains revisions.
+ *
+ * <pre>
+ * Value                      Fields
+ * Schema                     id, GUID uuid, fingerprint uuid, format string, text string, list of (name, subject,
+ *                              version), attributes string
+ * Change 1, Register         subject, revision int64, schema
+ * Change 2, Import           subject, revision int64, schema, version (0 for the next), deleted bool
+ * Change 3, Delete           subject, version (0 for all), permanent bool
+ * Change 4, Configure        subject, list of (key, value), force bool
+ * Change 5, Copy             optional link id, the source's next id, list of (subject, version, deleted bool, optional
+ *                              schema, list of referenced fingerprints, list of (key, value))
+ * Record 1, SchemaStored     schema, owner
+ * Record 2, SchemaVersion    subject, version, id, deleted bool, owner
+ * Record 3, VersionRemoved   subject, version. Also removes the schema unless another version has it
+ * Record 4, SettingsChanged  subject, list of (key, value), owner
+ * Record 5, IdsReserved      next id
+ * </pre>
+ */
 public final class SchemaCodecs {
     private static final Codec<SchemaReference> REFERENCE = record(SchemaReference.class, STRING, STRING, SINT32);
     private static final Codec<StoredSchema> SCHEMA =

@@ -31,6 +31,24 @@ import java.util.function.Consumer;
  * Encodes a snapshot as a sequence of chunks: a header, the records and topic files that build the image, the retained
  * command results, and a trailer with the record count. The layer that stores or sends the chunks frames and verifies
  * them.
+ *
+ * <p>The concatenated chunks contain parts, each starting with its kind:
+ *
+ * <pre>
+ * Kind  Part                       Content
+ * 0     Header (first)             Format version varint (0; 1 with topic files, from level 15), metadata version
+ *                                    (Raft index) varlong, tagged fields
+ * 1     Record                     A record. Together, the records build the image from scratch
+ * 2     Client                     Client uuid, answered-below sequence varlong, index of its last command varlong,
+ *                                    list of (sequence varlong, result), tagged fields
+ * 3     End (last)                 Number of records varlong, tagged fields
+ * 4     Topic file                 Name string, size varint, words of its bitmap varint, total length of its live
+ *                                    names varlong, tagged fields
+ * 5     Next shape of that file    Live topics varint, a TopicCreated record whose id and name are ignored
+ * 6     Removed rows of that file  Word index varint, long. Bit b of word w is row 64 w + b; omitted words are 0
+ * 7     Piece of a file            Name string, offset varint, bytes: 256 KiB or the rest. Only for brokers and
+ *                                    restore points; one per chunk
+ * </pre>
  */
 public final class SnapshotCodec {
     private static final int FORMAT_VERSION = 0;

@@ -17,6 +17,9 @@ import java.util.function.Predicate;
 /**
  * Removes the pinned shards that no partition and no view uses. The active controller owns an instance, which waits
  * before a removal because the same replica list is often needed again soon.
+ *
+ * <p>There are about 31,000 ids for pinned shards. Once half are used, an unused shard stays for as long as it has a
+ * leader, and an ordinary shard move takes it to the next new list.
  */
 public final class UnusedShards {
     static final long GRACE_NS = 60_000_000_000L;

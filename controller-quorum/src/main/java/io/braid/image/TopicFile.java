@@ -6,8 +6,27 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * An immutable file of topic names and ids in name order, with a hash index for each; see docs/internals/on-disk-format.md.
+ * An immutable file of topic names and ids in name order, with a hash index for each.
  * Opening it reads only the footer, and each page is verified on its first use. Thread-safe.
+ *
+ * <p>Version 0 has these sections. Integers are big-endian.
+ *
+ * <pre>
+ * Section               Contents
+ * Rows, in name order   id uuid, shape index int32, length shared with the previous name uint8, name length uint8, the
+ *                         rest of the name in Latin-1. The first row of each block of 16 shares nothing. Zeros pad the
+ *                         section to a multiple of 8 bytes
+ * Directory             For each block, and for the end of the rows: position int32, partitions of all earlier rows
+ *                         int32
+ * Name index, id index  Slots of hash int32 (TopicHashes) and row + 1 int32, or 0 if free. With n = rows + rows / 3 +
+ *                         1, a search starts at slot unsigned hash x n &gt;&gt; 32, and ends at a free slot. Overflowing
+ *                         entries and one free slot follow the n slots
+ * Checksums             A CRC32C for every 4,096 bytes of the sections above
+ * Footer                Eight int32: BTOP, version, rows, the positions of the directory, both indexes and the
+ *                         checksums, and the footer's CRC32C
+ * </pre>
+ *
+ * <p>The snapshot that names a file holds its shapes and its removed rows.
  */
 public final class TopicFile {
     /** The {@code metadata.version} from which nodes write these files. */

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the formats in docs/internals/on-disk-format.md. Changing any of these bytes makes old files unreadable. */
+/** Checks the formats in the codecs' Javadoc. Changing any of these bytes makes old files unreadable. */
 class CodecTest {
     private static final Uuid ID = new Uuid(0x0102030405060708L, 0x1112131415161718L);
     private static final String ID_HEX = "01020304050607081112131415161718";

@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * preferred leader has just started, and its JVM has not warmed up. It therefore receives the shard with the fewest
  * writes first, then two shards, four and so on, so that few clients notice. Runs every {@value #INTERVAL_MS} ms on one
  * thread.
+ *
+ * <p>An in-sync follower holds appends that arrive before it learns that it leads, because a rejected Java producer
+ * backs off for 100 ms. The active controller elects on behalf of leaders that fail to request the election.
  */
 final class PreferredLeaderHandover implements Runnable, Component {
     static final long INTERVAL_MS = 1000;

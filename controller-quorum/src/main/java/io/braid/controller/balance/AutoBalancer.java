@@ -8,6 +8,23 @@ import java.util.Optional;
 /**
  * The core of the automatic balancer: turns load reports and the metadata into moves, one round at a time. It keeps
  * only measurements and timers, so a new active controller starts with a new instance. Deterministic; owned by one thread.
+ *
+ * <ul>
+ *   <li>Moves in progress count as complete, and a shard counts for its preferred leader. So neither a slow copy nor a
+ *       restart looks like an imbalance. A hot partition counts for its destination, wherever it was measured.
+ *   <li>A leadership move only reorders the replicas. The handover to the preferred leader does the rest, so the two
+ *       mechanisms never disagree.
+ *   <li>Hysteresis prevents oscillation. An imbalance must outlast the measurement window, and is then corrected to
+ *       half the tolerance. A move must leave its receiver clearly below its sender's former load ({@code Imbalance}).
+ *   <li>Noise must not cross thresholds, although some of 1,000 brokers are always near one. So steady loads are
+ *       averaged for longer ({@code SteadyRate}), a correction includes brokers beyond 3/4 of the tolerance, and
+ *       retries need wider margins.
+ *   <li>Traffic outranks storage. A move for storage never unbalances the traffic. A move for traffic unbalances the
+ *       storage only as a last resort.
+ *   <li>Partitions move last, unless one shard dominates its broker, because each adds a permanent exception to the
+ *       metadata. A shard finds its hottest partitions with a sampled sketch of 32 slots ({@code WriteSampler}). A
+ *       report names at most 16 partitions for each of 8 shards.
+ * </ul>
  */
 public final class AutoBalancer {
     private final LoadHistory history = new LoadHistory();

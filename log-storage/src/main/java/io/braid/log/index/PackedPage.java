@@ -11,6 +11,30 @@ import java.nio.ByteOrder;
  * entry (int32 each), followed by the descriptors of three {@link PackedTable}s: consecutive batch rows, the entries of
  * the partitions whose <em>last</em> batch is among these rows, and the topics of these entries. An entry stores only
  * what its last batch does not imply, so a partition with one batch needs little more than that batch's row. Stateless.
+ *
+ * <p>A packed index holds the values of {@code IndexFormat} in 11 to 13 bytes per small batch, or 26 if each batch has
+ * a different topic. It has the same attributes and marks, the attributes 19 and 20 (the lowest and highest of the
+ * batches' maximum timestamps), 16 (partitions), 17 (batches) and 18 (1 if LSNs are stored), and two required
+ * sections:
+ *
+ * <pre>
+ * Section   Row size  Rows
+ * 9 fences  28        One per page: topic id (16) and partition (4) of its first batch, first batch row (4), first
+ *                       directory row (4)
+ * 8 pages   4092      First batch row (4), first directory row (4), the descriptors of three tables, and their bits
+ * </pre>
+ *
+ * <pre>
+ * Table    Rows                        Columns
+ * Batches  Consecutive batches         Base offset, last offset - base offset, position, size, leader epoch, maximum
+ *                                        timestamp, running maximum - maximum timestamp, LSN or -1
+ * Entries  The partitions whose last   Row in topics, partition, row of the last batch, number of earlier batches,
+ *            batch is in this page       last base offset - first offset, size of the earlier batches, maximum
+ *                                        timestamp including earlier segments - maximum timestamp, distance to the
+ *                                        previous segment and to the jump target (0 for none), jump rank
+ * Topics   The topics of these         Both halves of the topic id
+ *            entries
+ * </pre>
  */
 final class PackedPage {
     static final PackedTable BATCHES = new PackedTable(2 * Integer.BYTES, 8);

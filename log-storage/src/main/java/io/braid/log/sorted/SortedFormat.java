@@ -60,6 +60,13 @@ import java.util.zip.CRC32C;
  *
  * <p>Release 83ae5b0 wrote version 1, in which the table precedes the data and may end with unused rows. That version
  * has a separate index file instead of an embedded index and footer. Stateless.
+ *
+ * <p>Batches are stored without gaps. Controls are entry headers for epoch starts, current log starts, faults of
+ * copies, and topic deletions that affect older data. They are needed only to replay the log if all checkpoints are
+ * lost. An entry of type 6 becomes controls of type 3 that share its LSN, at most 16,384 per merged input. A merge
+ * that includes the log's oldest segment keeps at most 256 log starts per input, so that they do not accumulate there.
+ * A replay without checkpoints then forgets the other offsets, as it does those of deleted segments.
+ * {@code SortedFileTest} has a byte-level example. To extend the format, add a section type here or in the index.
  */
 final class SortedFormat {
     /** "BRAIDREW". */

@@ -2,7 +2,25 @@ package io.braid.log.state;
 
 import java.util.zip.CRC32C;
 
-/** The layout of a run. See docs/internals/on-disk-format.md. */
+/**
+ * The layout of a run.
+ *
+ * <pre>
+ * run         group*, directory, footer
+ * group       up to 64 blocks, index
+ * block       entry*, CRC                   at most 2 KiB, unless it has a single larger entry
+ * entry       varint (value length + 1) &lt;&lt; 2 | numbers shared with the previous key; length -1 deletes the key
+ *             varint difference in the first number that is not shared; the remaining numbers as varints; value
+ * index       number of blocks; for each its last key and end position; Bloom filter; CRC      all int64 but the CRC
+ * directory   for each group its last key and the start and end position of its index; CRC
+ * footer      "BRAIDRUN", version int16 = 1, flags int16 (1: deletes prefixes), directory position int64,
+ *             number of entries int64, number of entries that its prefix deletions hide int64, CRC
+ * </pre>
+ *
+ * <p>The first entry of a block follows the key (0, 0, 0, 0). A CRC is the CRC32C of the preceding part, XORed with
+ * both halves of the run's id plus the part's position. This class and {@code StateKey.hash} define the filter.
+ * Deleting the key (a, b, 0, 0) deletes all keys that start with a and b from older runs.
+ */
 final class RunFormat {
     /** "BRAIDRUN". */
     static final long MAGIC = 0x425241494452554EL;

@@ -12,6 +12,10 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>Unflushed changes may use a quarter of the budget, which also limits the replay after a crash. The indexes of runs
  * may use another quarter. Cached rows get whatever is left.
+ *
+ * <p>When unflushed changes exceed three quarters of the state budget, each shard that holds more than its part of the
+ * last quarter flushes. Until then, its appends wait for up to 10 s, and as a follower it drops fetched entries but
+ * applies their commit LSN. A shard waits only for its own flush, so two brokers never wait for each other's commits.
  */
 public final class StateBudget {
     private static final int UNFLUSHED_SHARE = 4;

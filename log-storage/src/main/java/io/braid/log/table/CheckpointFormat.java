@@ -10,7 +10,73 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The sections, row layouts and tags of a checkpoint. See docs/internals/on-disk-format.md. */
+/**
+ * The sections, row layouts and tags of a checkpoint.
+ *
+ * <pre>
+ * Section                 Row size  Rows
+ * 1 attributes            16        1 LSN, 2 first unindexed segment, 3 and 4 segment and position of the LSN (hints),
+ *                                     5 LSN of the first version 2 entry (if any); if incremental, 6 number of
+ *                                     partitions, 7 whether a log start has ever moved, 8 whether the runs may list
+ *                                     aborted transactions; with an archive, 9 to 11 the LSN, epoch and id of the last
+ *                                     catalog entry
+ * 2 epochs                16        Leader epoch (4), 0 (4) and its first LSN (8), ascending
+ * 3 partitions            56        Unordered
+ * 4 producers             40        In the order of their partitions, then by producer id
+ * 5 open transactions     24        By partition, then by first offset
+ * 6 aborted transactions  40        By partition, then by last offset
+ * 7 runs                  8         The id of each state run, newest first
+ * 8 open transactions     40        Topic id (16), partition (4), producer epoch (2), 0 (2), producer id (8), first
+ *                                     offset (8); a partition's rows are ordered by first offset
+ * </pre>
+ *
+ * <p>Sections 5 and 6 are present only if either has rows, and release 0.1.0 skips them. The first unindexed segment
+ * is the oldest segment that had no index file at checkpoint time. Recovery links the segments from that one on, from
+ * their indexes or by scanning them.
+ *
+ * <pre>
+ * Offset  Size  Partition field
+ * 0       16    Topic id
+ * 16      4     Partition
+ * 20      4     Newest segment below the first unindexed one, or -1
+ * 24      8     Log start offset
+ * 32      8     Log end offset
+ * 40      8     Size from log start to log end
+ * 48      4     Number of producers
+ * 52      4     Flags, 0
+ * </pre>
+ *
+ * <pre>
+ * Offset  Size  Producer field
+ * 0       8     Producer id
+ * 8       8     Last offset of the newest batch
+ * 16      8     Timestamp
+ * 24      4     Last sequence
+ * 28      4     Last offset - base offset of that batch
+ * 32      2     Producer epoch
+ * 34      2     Flags, 0
+ * 36      4     0
+ * </pre>
+ *
+ * <pre>
+ * Offset  Size  Open transaction field
+ * 0       4     Row of the partition in section 3, from 0
+ * 4       2     Producer epoch at the start of the transaction
+ * 6       2     0
+ * 8       8     Producer id
+ * 16      8     First offset
+ * </pre>
+ *
+ * <pre>
+ * Offset  Size  Aborted transaction field
+ * 0       4     Row of the partition in section 3, from 0
+ * 4       4     0
+ * 8       8     Producer id
+ * 16      8     First offset
+ * 24      8     Offset of the marker
+ * 32      8     Lower bound on the first offset of all transactions that end later
+ * </pre>
+ */
 final class CheckpointFormat {
     /** "BRAIDCKP". */
     static final long MAGIC = 0x4252414944434B50L;

@@ -7,7 +7,19 @@ import java.io.IOException;
 
 /**
  * The keys and values of partitions and producers in runs. A partition's producers directly follow it, so one block
- * usually holds both. See docs/internals/on-disk-format.md.
+ * usually holds both.
+ *
+ * <pre>
+ * Key                               Value (varints; signed ones are zigzag-encoded)
+ * Topic id (two numbers),           Newest segment + 1, log end offset, log end minus log start offset, size (signed),
+ *   partition + 1, 0                  number of aborted transactions. For each of those: producer id, marker offset
+ *                                     minus the previous one, marker minus first offset, marker minus the lower bound
+ *                                     of CheckpointFormat's section 6 (signed). Only for a copy, all signed but the
+ *                                     fifth: log end offset minus the end of the copies; the last copy's source epoch,
+ *                                     CRC and maximum timestamp; time of completeness in seconds; fault
+ * Topic id, partition + 1,          Timestamp, epoch (signed), last sequence (signed), last offset, last offset delta
+ *   producer id + 1
+ * </pre>
  */
 final class StateEntries {
     private static final int PARTITION = 2;

@@ -18,6 +18,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link ActiveFile#prepared}, and only the holder of the file's lock writes above it. If the background thread is
  * late, the owner writes the chunk itself. Slowly growing logs are skipped, because the zeros are fsynced with the rest
  * of the file. The owner requests the work, and any thread may run it.
+ *
+ * <p>Larger chunks would save no CPU, and would delay an append that must write its own. The background thread yields
+ * after each chunk, because it may share a processor with an event loop. On a saturated processor it stops yielding,
+ * so that fsyncs and checkpoints do not starve.
  */
 public final class PagesAhead {
     /** The size of a large page cache folio, which a single fault maps. */

@@ -13,6 +13,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /**
  * A connection that the first request opens. It is replaced when it closes, and also when it has been silent for the entire
  * timeout of a request, because a host that loses power closes no socket. Thread-safe.
+ *
+ * <p>Three links have state that belongs to one connection, and therefore do not use this class:
+ *
+ * <pre>
+ * Link                     Reason
+ * A gateway's PeerLinks    It keeps the order of requests while it connects, fences its previous connection, and must
+ *                            know whether a request was sent
+ * A client's BrokerLink    Callers build each request for the negotiated versions, and choose another broker while it
+ *                            backs off
+ * A mirror's SourceBroker  Its fetch session and its checks of the source's log depend on the connection and its
+ *                            versions
+ * </pre>
  */
 public final class ReconnectingLink implements AutoCloseable {
     /** When a silent connection is closed. */

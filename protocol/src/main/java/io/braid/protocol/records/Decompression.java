@@ -18,6 +18,11 @@ import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
  * <p>The streams of a process share a budget of {@link #HEAP_PERCENT} percent of the heap. A stream holds its part until it is
  * closed, and opening one blocks while the budget is exhausted. A thread must therefore hold only one stream at a time, and an event
  * loop must not open a compressed batch. Thread-safe.
+ *
+ * <p>A stored batch can exceed the budget if a broker with a larger heap accepted it, and is then decompressed alone.
+ * If a snappy block exceeds a quarter of the heap, only ordinary fetches can serve the batch. Until you raise the
+ * heap, the cleaner stops before it ({@code event=compaction_skipped}), views and timestamp lookups return
+ * KAFKA_STORAGE_ERROR, and {@code braid log inspect --records} skips it.
  */
 public final class Decompression {
     /** The percentage of the heap for the shared budget, which also limits the codec memory for a new batch. */

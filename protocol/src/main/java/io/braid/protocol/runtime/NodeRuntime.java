@@ -30,6 +30,10 @@ import org.apache.kafka.common.Uuid;
  * <p>All threads are daemons. In a pool's name, {@code %d} stands for the thread's number. The caller shuts down the
  * pools and event loops that it creates.
  *
+ * <p>Nodes in one JVM still share id counters and the memory budgets of the process: {@code Decompression},
+ * {@code BatchDecompressor}, {@code FenceCache}, {@code SortedWindows}, {@code RecentBatches} and
+ * {@code TransferBuffer}.
+ *
  * @param random unpredictable to clients in production, and too slow for use per request
  * @param fastRandom cheap, but not for secrets
  * @param timers runs timeouts and delays, which must not block; never shut down by the node

@@ -14,6 +14,21 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * writes a new one. The core never serves a request, and holds no memory after the pass. Used once, by one thread, which
  * also runs the core's computations.
  *
+ * <pre>
+ * Event                             Result
+ * The follower becomes the leader   The leader revokes the pass's OffsetFileLease, and starts from the last checkpoint
+ *   during a pass                     without waiting for a merge. A long pass saves every 400,000 records
+ * An unclean election or a log      The pass checks after each read that the log still has the previous batch.
+ *   snapshot removes replayed         Otherwise it starts again, and discards a checkpoint whose batch is missing
+ *   records
+ * A checkpoint or run is corrupt    The checkpoint is deleted, and the log is replayed
+ * The disk fails or is full         The broker logs event=follower_checkpoint_failed, and retries with a backoff of up
+ *                                     to a minute
+ * The state needs no checkpoint,    The next attempt waits until the replay has doubled, or 32 times as many records
+ *   or exceeds the coordinator        have been written
+ *   budget
+ * </pre>
+ *
  * @param <R> the record type
  * @param <Q> the request type
  */

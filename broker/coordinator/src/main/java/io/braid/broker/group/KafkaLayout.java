@@ -14,6 +14,41 @@ import org.apache.kafka.common.Uuid;
  * Kafka's layout for committed offsets and classic groups (OffsetCommitKey and GroupMetadataKey, with version 3
  * values), used because lag monitors read this topic. Extra fields follow Kafka's fields, where its readers stop.
  * Consumer groups use key types from {@link #OWN_TYPES} up, which Kafka does not use and its readers skip.
+ *
+ * <p>A string is an int16 length (-1 for null) and UTF-8. docs/internals/on-disk-format.md defines the primitives.
+ *
+ * <pre>
+ * Key type (int16)  Record                      Rest of the key             Value
+ * 1                 Committed offset            group string, topic         int16 3, offset int64, leader epoch int32
+ *                     (OffsetCommitKey)           string, partition int32     (-1 if unknown), metadata string, commit
+ *                                                                             time ms int64; then Braid's tagged
+ *                                                                             fields: 0 topic id (16 bytes), 1 expiry
+ *                                                                             time ms int64 (only if set explicitly;
+ *                                                                             from level 11, -2 marks an offset that a
+ *                                                                             mirror link copied)
+ * 2                 Classic group               group string                int16 3, protocol type string, generation
+ *                     (GroupMetadataKey)                                      int32, protocol and leader id (nullable
+ *                                                                             strings), change time ms int64, int32
+ *                                                                             count of members (member id string,
+ *                                                                             instance id nullable string, client id
+ *                                                                             string, client host string, rebalance
+ *                                                                             timeout ms int32, session timeout ms
+ *                                                                             int32, metadata and assignment each as
+ *                                                                             int32 length and bytes); then Braid's
+ *                                                                             tagged fields
+ * 257               Pending transactional       group string, producer id   version byte = 0, producer epoch signed,
+ *                     offset                      int64, topic string,        transaction stamp signed, then a
+ *                                                 partition varint, as        committed offset's fields from the
+ *                                                 primitives                  offset on
+ * 264               A group has started to      group string, topic id, as  version byte = 0, partition count varint
+ *                     read a topic (from level    primitives
+ *                     15)
+ * 272-277           Consumer protocol
+ * 288-294           Streams groups
+ * 304-308           Share groups
+ * </pre>
+ *
+ * <p>For example, the key for group "g", topic "t" and partition 3 is {@code 00 01 00 01 67 00 01 74 00 00 00 03}.
  */
 final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static final short OFFSET_COMMIT = 1;

@@ -13,6 +13,32 @@ import org.apache.kafka.common.Uuid;
 /**
  * The record layout of the first releases, written while {@code metadata.version} is below 3. A key holds the version,
  * type, group id and any further identifiers; a value holds the version, fields and tagged fields.
+ *
+ * <pre>
+ * key      version byte = 0, type byte, group id string, type-specific fields
+ * value    version byte = 0, fields, tagged fields
+ * </pre>
+ *
+ * <pre>
+ * Type   Record               Rest of the key             Value
+ * 0      OffsetCommitted      topic id uuid, partition    offset signed, leader epoch signed (-1 if unknown), metadata
+ *                               varint                      string, commit time ms signed, expiry time ms signed (-1
+ *                                                           for the default retention)
+ * 1      ClassicGroupChanged                              generation signed, protocol type string, protocol string,
+ *                                                           leader id string, change time ms signed, list of members
+ *                                                           (member id string, instance id string ("" if dynamic),
+ *                                                           client id string, client host string, rebalance timeout ms
+ *                                                           signed, session timeout ms signed, metadata bytes,
+ *                                                           assignment bytes, tagged fields)
+ * 16-21  Consumer protocol
+ * </pre>
+ *
+ * <p>For example, the key for group "g" and partition 3 is {@code 00 00 01 67}, the topic id and {@code 03}. Offset 42
+ * without metadata has the value {@code 00 54 01 00}, the commit time in 6 bytes, and {@code 01 00}.
+ *
+ * <p>Only a classic group's key starts like a key in Kafka's layout ({@code 00 01}). It belongs to the old layout if
+ * the varint-prefixed group id ends exactly at the end of the key. {@code RecordCodecTest} pins the bytes of both
+ * layouts.
  */
 final class LegacyLayout implements RecordLayout<GroupRecord> {
     private static final byte VERSION = 0;

@@ -13,8 +13,33 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The complete state of a core at a position in its log, so that a load replays only the later records. See
- * docs/internals/on-disk-format.md. Immutable, until a core adopts the pages.
+ * The complete state of a core at a position in its log, so that a load replays only the later records.
+ * Immutable, until a core adopts the pages.
+ *
+ * <p>A run in {@code offsets/PARTITION/} maps the key (0, 0, 1, page id * 4096 + partition % 4096) to signed varints
+ * for the offset, leader epoch, commit time and expiry time, followed by the metadata's length and UTF-16 units as
+ * varints. These keys have no tombstones, because the pages in the checkpoint decide which offsets exist.
+ *
+ * <p>The offsets of a group's overflow have tombstones, and the key (overflow id, {@code a >>> 1},
+ * {@code b >>> 1 | 1}, partition), where {@code a} and {@code b} are the first two big-endian int64 of the topic
+ * name's SHA-256. The value is the topic id as two varints, the fields above, and the name's UTF-16 units as varints.
+ * Overflow ids are positive, and come from the counter of page ids.
+ *
+ * <pre>
+ * Field of checkpoint               Encoding
+ * Version                           One byte: 2 if there are overflows (from level 15), otherwise 1
+ * Last batch covered                Signed varints: base offset, next offset, the batch's CRC
+ * Runs                              A list of 8-byte ids, newest first
+ * Groups, pending offsets and       A list of keys and values, as in the log
+ *   offsets on the heap
+ * Stored topics                     A list of group id, topic name, topic id and a list of pages
+ * Page                              Id, first partition, bitmap, minimum commit time, minimum expiry time, maximum
+ *                                     commit time, maximum metadata length
+ * Counters                          The next page id, and the number of offsets removed since the last full merge
+ * Overflows (version 2)             A list of group id, id and number of offsets (signed varints), and the four bounds
+ *                                     of a page
+ * CRC                               CRC32C of all earlier bytes
+ * </pre>
  *
  * @param runs the runs with the values of the stored offsets, newest first
  */

@@ -6,6 +6,19 @@ import org.apache.kafka.common.Uuid;
  * A group's offsets in the topics that exceed {@link OffsetStorage.Limits#heapTopics}. The heap holds nothing per topic,
  * so only a read from the {@link OffsetStore} shows whether an offset exists. Commits and tombstones read nothing, and
  * each flush counts the offsets that it adds and removes. Owned by the core's thread.
+ *
+ * <p>Sweeps remove offsets, about 2,500 per step. A sweep starts when the group is deleted, or after one topic
+ * deletion per eight offsets. If an offset may have expired or fewer topics were deleted, it waits 50 ms per offset
+ * since the previous sweep, and at most an eighth of {@code offsets.retention.minutes}. An overflow whose offsets fit
+ * the index again returns there.
+ *
+ * <ul>
+ *   <li>Tombstones can follow an expiry or a topic deletion that much later, and a group outlives its last offset
+ *       until the next flush.
+ *   <li>A commit cannot distinguish new offsets from existing ones, so the disk limit treats each as the growth of an
+ *       existing one.
+ *   <li>Pages in name order look up the cluster's topics one by one, or scan the overflow if most lookups miss.
+ * </ul>
  */
 final class OverflowOffsets extends OffsetBounds {
     /** The estimated heap usage of this object and its map entries. */

@@ -18,6 +18,13 @@ import org.apache.kafka.common.Uuid;
 /**
  * The resume points of all groups of a core. They are never written to the log, and discarding one is always safe,
  * because a consumer without a point compares its committed offsets with the log. Owned by the core's thread.
+ *
+ * <p>A point says that the group has committed everything before a position in each shard, apart from listed
+ * partitions. The next owner scans from there, and looks up offsets only for the batches that existed when it started.
+ * After an orderly revocation, the point also says how far the group has read, which ends those lookups early. The
+ * coordinator discards a point when anyone but its owner changes a covered offset. The owner removes it before it
+ * lowers an offset, because the coordinator reads no old offset during a commit. Losing a point costs one survey, so
+ * points need no record format, and a restore or promotion cannot leave a stale one.
  */
 public final class ResumePoints {
     /** The maximum estimated heap usage of one group's points. */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the bytes of both record layouts against docs/internals/on-disk-format.md. */
+/** Tests the bytes of both record layouts against their Javadoc. */
 class RecordCodecTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final ClassicGroupChanged.Member MEMBER =

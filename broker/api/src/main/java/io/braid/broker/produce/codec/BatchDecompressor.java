@@ -16,6 +16,10 @@ import org.xerial.snappy.SnappyError;
 /**
  * An output buffer and a context for each codec, all created on first use. The process shares a fixed number of
  * decompressors, whose buffers total at most 1/32 of the heap size. The static methods are thread-safe and never wait.
+ *
+ * <p>The event loop decompresses requests of up to 64 KiB itself, unless a batch expands beyond 256 KiB or 32 times
+ * its size. This path only accepts batches. One that is larger, unusual or invalid is streamed through the codecs of
+ * kafka-clients, as in a consumer.
  */
 public final class BatchDecompressor {
     private static final long BUDGET_BYTES = Runtime.getRuntime().maxMemory() / 32;

@@ -27,6 +27,16 @@ import org.slf4j.LoggerFactory;
  * <p>Every {@link Claim} is durable in the metadata before it reaches the store, so no crash or failover can leave a claim
  * that the cluster does not know. A copy of the cluster's disks does not know the claims that followed the snapshot, and the
  * original does not know the copy's. Thread-safe; blocks.
+ *
+ * <ul>
+ *   <li>The metadata is the witness, because it is fsynced by a majority. A shard's log can lose its tail in a power
+ *       failure, and a broker can lose its disk. Neither may look like a copy.
+ *   <li>Idle brokers renew their claims too. Any snapshot of a running cluster is then outdated within a minute, so
+ *       its copy stops before its first write and does not disturb the original.
+ *   <li>A running broker that loses the race claims once more. Braid cannot know which side the operator wants, so
+ *       both stop, well within the sweeper's grace period.
+ *   <li>The check wraps the store, so it covers sweeps, point expiry, removed archives and any future deleter.
+ * </ul>
  */
 public final class FencedStore extends InterceptingStore {
     private static final Logger LOG = LoggerFactory.getLogger(FencedStore.class);

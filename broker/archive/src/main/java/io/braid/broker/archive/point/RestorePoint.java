@@ -20,7 +20,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The object that names all parts of a backup. The backup is complete if and only if this object exists. */
+/**
+ * The object that names all parts of a backup. The backup is complete if and only if this object exists.
+ *
+ * <p>A pack is one zstd stream, split into parts of at most 8 MiB that are numbered from 0.
+ *
+ * <pre>
+ * Object         Content
+ * Shard pack     End LSN int64, file count int32, each file's name (int16 length, UTF-8), length int64 and CRC32C
+ *                  int32, and then the files. The indexes of archived objects are omitted
+ * Metadata pack  The chunks of a snapshot, each after its length int32, and then the length 0
+ * .point         BRRP, version varint = 1, metadata version int16, topic count varint, the metadata's parts, list of
+ *                  shards, tagged fields, CRC32C of all earlier bytes
+ * </pre>
+ *
+ * <p>Parts are a list of (size varint, CRC32C int32). A shard is its id varint, its parts (none if its log is empty),
+ * catalog bool (if true: epoch varint, id int64), archived bytes varlong, and tagged fields. From
+ * {@code metadata.version} 15, tag 0 has the end LSN varlong, and as signed varints the leader epoch of the last entry
+ * and the first LSN that recovery found missing, or -1.
+ */
 public record RestorePoint(PointId id, short metadataVersion, int topics, Pack metadata, List<ShardBackup> shards) {
     private static final int MAGIC = 0x42525250; // BRRP
     private static final int VERSION = 1;

@@ -29,7 +29,32 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** Stores objects under a prefix of an S3 bucket, and checks the properties of responses that the SDK does not. */
+/**
+ * Stores objects under a prefix of an S3 bucket, and checks the properties of responses that the SDK does not.
+ *
+ * <p>It replaces these defaults of the SDK:
+ *
+ * <pre>
+ * Default                     Problem                     Replacement
+ * Timeouts and retries        They exclude the response   One deadline that closes the connection, and retries with
+ *                               body. A timeout             backoff
+ *                               interrupts the thread,
+ *                               which closes a log file
+ *                               that it is reading
+ * Proxies and CAs             The SDK ignores             ProxyRoute and CaBundle
+ *                               HTTPS_PROXY and
+ *                               AWS_CA_BUNDLE
+ * A fixed region              A restore can use buckets   The region that the server names in its rejection
+ *                               in two regions
+ * A trailing CRC32, and       Some servers reject         One signed header: CRC32C for AWS, MD5 for other servers
+ *   SHA-256 without TLS         trailers, and each hash
+ *                               costs CPU
+ * Any 2xx status is a         A server may ignore Range,  Checks of the range, the length and required fields
+ *   success                     or not be S3
+ * No check of the bucket      Some servers create a       A HEAD before each PUT to a custom endpoint
+ *                               missing bucket
+ * </pre>
+ */
 final class S3Store implements ObjectStore {
     private static final int MAX_KEYS_PER_DELETE = 1000;
     private static final int CHUNK_BYTES = 64 << 10;

@@ -13,7 +13,36 @@ import java.util.Optional;
 
 /**
  * A change to a consumer group. The key holds the record type, the group id and, for some types, a member id or a
- * regular expression; docs/internals/on-disk-format.md describes the layout. Immutable.
+ * regular expression; docs/internals/on-disk-format.md defines the primitives. Immutable.
+ *
+ * <p>A key is int16 {@code 256 + type} (below level 3: version byte = 0, type byte), the group id string, and for some
+ * types another string. A value is version byte = 0, the fields, and tagged fields. {@code ConsumerRecordTest} pins
+ * the bytes.
+ *
+ * <pre>
+ * Type  Record           Rest of the key     Value
+ * 16    EpochChanged                         group epoch varint, metadata hash long, change time ms long
+ * 17    Subscribed       member id           instance id string ("" if dynamic), rack string, client id string, client
+ *                                              host string, rebalance timeout ms varint, sorted list of topic strings,
+ *                                              regular expression string, assignor string, classic bool; if classic:
+ *                                              session timeout ms varint, list of (assignor string, subscription
+ *                                              bytes)
+ * 18    Reconciled       member id           member epoch signed (-2 for a static member that will return), previous
+ *                                              epoch signed, state byte (0 stable, 1 must revoke, 2 waiting for
+ *                                              others), assigned partition set, partition set to revoke
+ * 19    Targeted         member id           partition set
+ * 20    TargetsComplete                      assignment epoch varint
+ * 21    RegexResolved    regular expression  sorted list of topic strings. From level 15, it can instead have one
+ *                                              string, * and the expression; assignments then hold slots under the id
+ *                                              from PatternSlots
+ * </pre>
+ *
+ * <p>A partition set is a list of topics in id order. Each has a topic id uuid and a list of ranges: the gap after the
+ * previous range (varint) and the length (varint).
+ *
+ * <p>Without EpochChanged, a group is empty and has epoch 1. Without TargetsComplete, it has the empty targets of
+ * epoch 1. The metadata hash sums the ids and partition counts of the subscribed topics, and is only compared for
+ * equality.
  */
 @SuppressWarnings("EnumOrdinal") // the ordinals of the states are part of the format
 public sealed interface ConsumerRecord extends ConsumerGroupRecord {

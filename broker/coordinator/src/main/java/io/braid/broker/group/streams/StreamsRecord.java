@@ -11,7 +11,29 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.GroupType;
 
-/** A change to a streams group; docs/internals/on-disk-format.md describes the layout. Immutable. */
+/**
+ * A change to a streams group. Immutable.
+ *
+ * <p>From level 10, streams groups use the key and value framing of {@code ConsumerRecord}. {@code StreamsGroupTest}
+ * pins the bytes.
+ *
+ * <pre>
+ * Type   Record           Rest of the key     Value
+ * 32-36  Shared           As for types 16-20  As for types 16-20. A subscription has no topics
+ * 37     TopologyChanged                      topology epoch varint, list of subtopologies in id order (id string,
+ *                                               list of source topics, list of internal repartition source topics,
+ *                                               list of repartition sink topics, list of internal changelog topics,
+ *                                               list of copartition groups as lists of topics)
+ * 38     InstanceChanged  member id           process id string, endpoint bool (if true: host string, port varint),
+ *                                               list of client tags (key string, value string)
+ * </pre>
+ *
+ * <p>A topic is a string. An internal topic is a name string, a partition count varint (0 if derived), a replication
+ * factor signed, and a list of configs (key string, value string).
+ *
+ * <p>Partition sets hold tasks here. In place of a topic id, the high 64 bits are 0 for active or 1 for standby tasks,
+ * and the low 64 bits are the subtopology's position in the topology.
+ */
 sealed interface StreamsRecord extends ConsumerGroupRecord {
     /** The distance between the type of a consumer group record and that of the same record of a streams group. */
     byte SHARED_OFFSET = 16;

@@ -13,8 +13,27 @@ import java.util.Optional;
 
 /**
  * Kafka's layout for transaction records (TransactionLogKey, and version 1 of TransactionLogValue), used because tools
- * read this topic. Kafka's partition list is null; the shards are in tagged fields that its readers skip. See
- * docs/internals/on-disk-format.md. Stateless.
+ * read this topic. Kafka's partition list is null; the shards are in tagged fields that its readers skip.
+ * Stateless.
+ *
+ * <pre>
+ * key      int16 0, transactional id (int16 length, UTF-8)
+ * value    int16 1, producer id int64, producer epoch int16, timeout ms int32, status int8, 0 (null partition list),
+ *          last update ms int64, start ms int64 (-1 for none), tagged fields
+ * </pre>
+ *
+ * <p>The status is 0 Empty, 1 Ongoing, 2 PrepareCommit, 3 PrepareAbort, 4 CompleteCommit or 5 CompleteAbort.
+ *
+ * <pre>
+ * Tag   Content
+ * 0, 1  Previous and next producer id (int64) after epoch exhaustion, as in Kafka
+ * 2     The client's transaction.version (int16), as in Kafka
+ * 1000  Participating shards: a count, then ascending delta-encoded ids, all varints
+ * 1001  Participating partitions of __consumer_offsets, encoded likewise
+ * 1002  The previous producer epoch (int16), while a retry or a timed-out producer may still use it
+ * 1003  Deferred markers (level 9): a varint count, then for each a shard id varint, producer id int64, producer epoch
+ *         int16, commit bool and stamp int64. UnavailableShardTest pins the bytes
+ * </pre>
  */
 final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, RecordLayout<TransactionRecord> {
     private static final short KEY_VERSION = 0;

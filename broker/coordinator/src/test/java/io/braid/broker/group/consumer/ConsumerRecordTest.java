@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the bytes after the version and, in keys, after the type and group id against docs/internals/on-disk-format.md. */
+/** Tests the bytes after the version and, in keys, after the type and group id against the Javadoc. */
 class ConsumerRecordTest {
     private static final PartitionSet SET =
             PartitionSet.of(new Uuid(1, 2), RangeSet.of(0, 3).union(RangeSet.of(300, 301)));

@@ -16,7 +16,39 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/** Encodes {@link QueueRecord}s; see docs/internals/on-disk-format.md. Stateless. */
+/**
+ * Encodes {@link QueueRecord}s. Stateless.
+ *
+ * <pre>
+ * key      int16 1000, topic id (16 bytes), partition int32, group id (UTF-8, to the end)
+ * value    int16 0, whether all earlier rows are deleted (bool), rows to the end
+ * row      table int8, then as zigzag varints: key, number of fields, fields; no fields delete the row
+ * </pre>
+ *
+ * <pre>
+ * Table                  Key           Fields
+ * 0, position            0             Cursor, ordering (0 none, 1 key, 2 partition), whether delays apply; from level
+ *                                        15, the ordering of the lanes if it differs
+ * 1, range               First offset  Count, bytes per record, lane, tenant, state (0 ready, 1 waiting, 2 blocked, 3
+ *                                        dead, 4 sending), ended deliveries, due time ms, cause (0 none, 1 rejected, 2
+ *                                        out of attempts, 3 invalid delay)
+ * 2, lane                Hash          First offset, last offset and record count of its trail; tenant
+ * 3, tenant              Hash          First offset, last offset and record count of its trail
+ * 4, delayed span        First offset  Ordering (from level 15, plus 4 for the extended syntax of due times), the
+ *                                        mark's due time and offset, last offset, count, next due time, then excluded
+ *                                        offsets
+ * 5, dead-letter intent  0             Topic id (two fields), partition, producer id, sequence
+ * 6, dead-letter page    Page number   For each range: first offset, count, bytes per record, lane, tenant
+ * 7, redrive             0             The first page that is not being redriven
+ * </pre>
+ *
+ * <p>{@code LaneHash} defines the hashes; 0 means no lane or tenant.
+ *
+ * <p>From level 15, the position table also has the key -2, whose field is the owner: the first 64 bits of the
+ * principal's name-based UUID, or 0. A record for partition -1 holds the packed partitions of a topic, as position
+ * rows: the owner, one cursor under each partition's number, and the key -1 once all other partitions start at offset
+ * 0. A queue's own rows take precedence over its packed cursor.
+ */
 @SuppressWarnings("EnumOrdinal") // the ordinals are part of the format
 public final class QueueRecordFormat implements RecordFormat<QueueRecord>, RecordLayout<QueueRecord> {
     /** Kafka's tools skip the record types that they do not know. */

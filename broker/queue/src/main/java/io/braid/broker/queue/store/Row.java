@@ -2,7 +2,7 @@ package io.braid.broker.queue.store;
 
 import java.util.Arrays;
 
-/** One row of a queue's stored state, or its deletion. docs/internals/on-disk-format.md lists the fields. Immutable. */
+/** One row of a queue's stored state, or its deletion. {@code QueueRecordFormat} lists the fields. Immutable. */
 public final class Row {
     /** The kinds of rows. The ordinals are stored. */
     public enum Table {

@@ -14,6 +14,14 @@ import java.util.Optional;
 /**
  * Chooses the leader of a shard whose ISR is empty. The chosen log has every committed entry that any replica still
  * has. A single replica can commit entries, so the comparison needs all logs. Pure.
+ *
+ * <ul>
+ *   <li>Divergent logs need the last leader's epoch. Otherwise that leader may have committed the older branch, and
+ *       then lost its own epoch in a power failure. The shard waits for an operator, as it does if the newest log has
+ *       a gap.
+ *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
+ *       disks, which the metadata does not keep.
+ * </ul>
  */
 public final class LogComparison {
     private static final Comparator<ReplicaLog> BY_END = Comparator.comparing(
