@@ -36,6 +36,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All mutable state is owned by one event loop. Each method states whether it may be called on other threads.
  * Listeners run and futures complete on the event loop, so they must not block.
+ *
+ * <p>With Braid, the client stores a topic's placement formula instead of a leader per partition, and the metadata
+ * watch reports changes immediately. The watch names 20,000 topics. For further topics, the client requests the changes
+ * under their common prefix every 250 ms. If it misses changes, it refreshes those topics; a producer refreshes a
+ * one-partition topic after its next send. Below {@code metadata.version} 15, the client notices their deletions and
+ * added partitions only after an error or 5 minutes.
+ *
+ * <p>With Kafka or a gateway below {@code metadata.version} 15, the client refreshes its metadata after an error or
+ * every 5 minutes.
+ *
+ * <p>If no known broker responds, the client retries the bootstrap addresses with backoff. To tolerate connection
+ * storms, it doubles {@code connectTimeout} (10 s) after each timeout, up to three times.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 @Internal

@@ -8,7 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves leadership away from a broker with a slow disk. The new leaders then shrink the ISRs. Pure. */
+/**
+ * Moves leadership away from a broker with a slow disk. The new leaders then shrink the ISRs. Pure.
+ *
+ * <p>A demoted broker keeps replicating, but leaves the ISRs of shards with {@code acks=all} writes. It stays, or
+ * rejoins, where a write since the shard's last election has required it for {@code min.insync.replicas}; the first
+ * write of a stricter topic gets NOT_ENOUGH_REPLICAS until then. A demotion never leaves a shard with only one in-sync
+ * replica. Meanwhile the balancer makes only urgent moves, and a shard move to the broker waits. A restart ends the
+ * demotion.
+ */
 public final class Demotion {
     private Demotion() {}
 

@@ -12,6 +12,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Limits the heap that topics, configs, users, quotas, ACLs, delegation tokens and schemas use. The active controller checks commands before it
  * proposes them, so replay and replication never fail, and controllers may have different limits. Thread-safe.
+ *
+ * <p>From {@code metadata.version} 15, topics that are stored in files count fully up to 64 MiB, and with 1/64 of their
+ * size beyond that. The heap holds only the latest 100,000 new or changed ones, and a cache.
  */
 public final class MetadataBudget {
     /** The name of the setting, for error messages. */

@@ -18,7 +18,18 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Finds or creates the shards for the explicit replica lists of one command. Equal lists share a shard. */
+/**
+ * Finds or creates the shards for the explicit replica lists of one command. Equal lists share a shard.
+ *
+ * <p>A list that equals the partition's current replicas does not pin it, and neither does an assignment in a cluster
+ * with one broker. At least one listed broker must be running, and no added broker may be cordoned.
+ *
+ * <p>The controller removes a pinned shard a minute after its last partition has left, unless a view covers it. Its
+ * archive is deleted an hour later, or when the last restore point that needs it has expired.
+ *
+ * <p>Once a cluster has created about 16,000 pinned shards, it keeps the unused ones and moves them to new lists, so
+ * that it does not run out of ids. A new partition can then briefly have the shard's former replicas too.
+ */
 final class PinnedShards {
     /** Pool ids are never reused. The highest ones are reserved for shared pools. */
     private static final int POOL_ID_LIMIT = ShardImage.MAX_POOLS - 1024;

@@ -13,6 +13,11 @@ import io.braid.protocol.network.SharedBudget;
 /**
  * The budgets that the clients of this node share. Each user's share is limited if any client listener authenticates.
  *
+ * <p>The idle node uses 24 MiB of the heap, decompression 10%, and small caches, journals and buffers 16%. The rest is
+ * a pool for state and messages. Requests, responses and HTTP bodies may each use 10% of the heap if the pool has room,
+ * and always get 10% together. Setting {@code state.max.heap.percent} replaces the limit on state, even with one that
+ * does not fit.
+ *
  * @param messages the heap that decoded requests, responses and HTTP bodies share
  * @param sessionSlots the budget for the number of incremental fetch sessions
  * @param sessionHeap the heap budget for the partitions of these sessions, on leaders and on gateways

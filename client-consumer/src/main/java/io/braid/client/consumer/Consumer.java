@@ -57,6 +57,45 @@ import org.apache.kafka.common.errors.TimeoutException;
  * registered.</td><td>Fix the calling code.</td></tr>
  * </table>
  *
+ * <p><b>Memory.</b> Unless its topic is scanned, an assigned partition uses about 200 bytes, and idle partitions add
+ * nothing to requests (KIP-227). Half of {@code prefetchBytes} holds unread records, and half holds responses in
+ * flight. The consumer stops fetching a partition that has an eighth of {@code prefetchBytes} unread, so one slow
+ * handler cannot starve the others, but four can.
+ *
+ * <p><b>Truncation.</b> After a leader change, the consumer validates its position (KIP-320). If the log was truncated,
+ * it rewinds to the point of divergence, or fails with {@code none()}. A re-created topic is read according to
+ * {@code offsetReset}.
+ *
+ * <p><b>Membership.</b> A member that does not poll for {@code maxPollInterval} (5 min) loses its partitions and
+ * rejoins on its next poll. A static member ({@code instanceId}) keeps its partitions for a session timeout after it
+ * closes. In the consumer protocol, a restarted static member waits up to {@code instanceWait} (60 s) for its old
+ * session to end.
+ *
+ * <p><b>Scans.</b> A scanned partition is fetched by offset after {@code seek}, {@code pause}, {@code position}, a
+ * handler's retry, or an open transaction with {@code read_committed}, until it has caught up. A moved partition is
+ * fetched by offset permanently. Reading a partition uses 43 to 85 bytes until its position is committed, or with
+ * {@code assign}, until it is unassigned; automatic commits start early when these reach about 3% of the heap. Gateways
+ * support scans from {@code metadata.version} 15. Without scans, {@code poll} throws if the partitions cannot fit into
+ * the heap.
+ *
+ * <p>Members store <em>resume points</em> with their commits, from which the next owner continues immediately. There is
+ * none after another client has changed an offset, after the coordinator has moved while no member was running, after a
+ * member has rewound more than 4,096 partitions, or with {@code assign}.
+ *
+ * <p>Without a resume point, a <em>survey</em> compares the committed offsets with the logs before delivery starts. A
+ * new group with {@code earliest()} needs none. A new group with {@code latest()} commits every partition's start once,
+ * from its first commit on, so that no later member skips a record; revocations and {@code close} wait for that for up
+ * to {@code apiTimeout}. If it commits only in transactions, it does not commit its starts. Each rebalance then needs a
+ * survey and, as in Kafka, restarts partitions without an offset at their ends.
+ *
+ * <p><b>Scanned patterns.</b> The group divides the partitions among 16,384 <em>slots</em> by a hash of their names,
+ * and assigns the slots, which the {@code .partitions} metric counts. An uncommitted partition uses about 250 bytes,
+ * and matching views are fetched by offset. {@code assignment()} and a listener's sets list their partitions on first
+ * use, which blocks and costs time and memory for each topic; {@code isEmpty} and {@code toString} do not. A deleted
+ * partition is revoked together with its slot. A new group with {@code latest()} locates every partition's end before
+ * delivery starts, and commits these offsets. Without automatic commits, they wait for your first commit until they
+ * reach about 1.5% of the heap.
+ *
  * @param <K> the key type
  * @param <V> the value type
  */

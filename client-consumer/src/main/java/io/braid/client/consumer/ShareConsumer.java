@@ -23,6 +23,13 @@ import org.slf4j.LoggerFactory;
  * A member of a share group (KIP-932) that passes each record to a handler, renews the record's lock while the handler
  * runs, and acknowledges the outcome. It follows leader and coordinator changes, and waits indefinitely for an
  * unavailable cluster or a missing topic. Requires Braid with {@code metadata.version} 12. Thread-safe.
+ *
+ * <p>This consumer works only with Braid, because it acknowledges on a second connection, where no waiting fetch delays
+ * it.
+ *
+ * <p>Each leader can overshoot the prefetch limit by one fetch. A prefetched record that waits for a second goes back
+ * without using up an attempt. The consumer does not prefetch after a retry, but a crash still affects the records in
+ * its other threads.
  */
 public final class ShareConsumer<K, V> implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShareConsumer.class);

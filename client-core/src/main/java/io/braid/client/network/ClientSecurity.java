@@ -22,6 +22,9 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 /**
  * Configures TLS and SASL for Braid's clients from Kafka client properties: {@code security.protocol}, {@code ssl.*}
  * and {@code sasl.*}. Other properties are ignored. Thread-safe; close it after the clients that use it.
+ *
+ * <p>The client reconnects when a session expires, instead of re-authenticating (KIP-368). A wrong password, an
+ * untrusted certificate or the wrong security protocol fails immediately with AuthenticationException.
  */
 public final class ClientSecurity implements AutoCloseable {
     /** Uses neither TLS nor SASL. */

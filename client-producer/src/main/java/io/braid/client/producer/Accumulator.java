@@ -28,6 +28,9 @@ import org.apache.kafka.common.protocol.Errors;
  * overtake one another (see {@link PartitionState}). A batch keeps its sequence number across retries, so the broker
  * can detect duplicates. If the broker reports a batch as out of order and no earlier batch is in flight, the batch
  * cannot have been appended. The producer then bumps its epoch and restarts the partition's sequence at 0 (KIP-360).
+ *
+ * <p>These rules are stricter than those of Kafka's producer: a partition's second batch waits for the first
+ * acknowledgment, a batch that may have been appended is never split, and nothing is resent after UNKNOWN_PRODUCER_ID.
  */
 final class Accumulator {
 

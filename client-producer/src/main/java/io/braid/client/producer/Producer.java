@@ -65,6 +65,14 @@ import org.slf4j.LoggerFactory;
  * may or may not have been written.</td></tr>
  * </table>
  *
+ * <p><b>Memory.</b> A partition with one pending record uses that record's size, a 61-byte header and about 256 bytes
+ * of heap, which count against {@code bufferBytes}. An idle partition uses 4 bytes. The first 20,000 topics use about
+ * 400 bytes each, and stay until the producer is closed. Further one-partition topics on Braid use about 45 bytes plus
+ * the name, up to a third of the heap or 1 GiB. Other topics use about 400 bytes, and are limited to one per 2 KiB of
+ * heap. At a limit, the producer forgets the idle topics of that kind and continues with a new producer id. A
+ * transactional producer keeps at least the topics that it has written in its current epoch.
+ * {@code Partitioner.roundRobin()} keeps a counter per topic, without a limit.
+ *
  * @param <K> the key type
  * @param <V> the value type
  */

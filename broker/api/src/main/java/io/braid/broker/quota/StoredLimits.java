@@ -30,6 +30,10 @@ import org.slf4j.LoggerFactory;
  * Enforces the {@code stored_bytes} limits of topic prefixes. In each round, every broker sums the sizes of the
  * partitions that it leads and reports to the unfenced broker with the lowest id, which responds with the cluster
  * totals. A write therefore costs only a lookup, and a full prefix is detected within two rounds. Thread-safe.
+ *
+ * <p>A broker updates its sums from the topics whose size has changed. It scans all partitions of a shard only when it
+ * becomes the leader, the set of limited prefixes changes, a topic with such a prefix is deleted, or over 65,000 of the
+ * shard's topics change between two updates.
  */
 public final class StoredLimits implements Component {
     /** The interval at which {@link #poll} must be called. */

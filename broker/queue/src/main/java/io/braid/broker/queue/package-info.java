@@ -1,2 +1,20 @@
-/** Runs the queues of the shards that a broker leads, on their shard threads. Start at {@code QueueService}. */
+/**
+ * Runs the queues of the shards that a broker leads, on their shard threads. Start at {@code QueueService}.
+ *
+ * <p>Leaders check their queues against retention every few seconds, even without workers, and log
+ * {@code event=queue_problem}. They report deleted unfinished records for an hour or until a leader change, and those
+ * keys continue with their next record. The count includes unread transaction markers and aborted records, and omits
+ * records that compaction removed before the queue read them. For the unread records of a view it is an estimate, which
+ * can miss a deletion far into the backlog or around a leader change.
+ *
+ * <p>From {@code metadata.version} 15, a partition of a topic with more than 64 partitions has no queue state until its
+ * first record. Its state shrinks to 25 to 50 bytes when it has no unfinished record or dead letter, and no delivery
+ * for 10 s. It then uses one bit in each worker's session instead of 256 bytes. Moved partitions keep their full state.
+ * The state is charged to the user who first fetched it.
+ *
+ * <p>As in Kafka, a late acknowledgment of a finished record can succeed without changing its outcome. A new leader may
+ * not count an interrupted attempt. An accepted record can still arrive in a delayed response or, without ordering,
+ * from a former leader that has not noticed the change. A change of the group's coordinator affects neither locks nor
+ * acknowledgments.
+ */
 package io.braid.broker.queue;

@@ -13,7 +13,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Logs each administrative request that changes state, with its sender and outcome. Thread-safe. */
+/**
+ * Logs each administrative request that changes state, with its sender and outcome. Thread-safe.
+ *
+ * <p>A forced end of a transaction appears as {@code request=WriteTxnMarkers}, or as {@code request=InitProducerId} if
+ * a tool or a restarted producer aborted it by fencing its producer.
+ */
 public final class ChangeAudit implements RequestHandler {
     private final RequestHandler next;
 

@@ -13,6 +13,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Delays alone do not limit a client that uses many connections or disconnects early. Therefore, while
  * {@link #MAX_DELAYED_FAILURES} failures are still being delayed, further attempts get no result at all. Thread-safe.
+ *
+ * <p>A client can thus try about six passwords per second, and the real user can authenticate at most 5 s after the
+ * guessing stops. The delay ends after a success, or 10 minutes after the last failure. A node tracks the latest 10,000
+ * pairs of user and address.
  */
 public final class FailedLogins {
     /** The maximum number of failures per user and address whose delay has not ended. */

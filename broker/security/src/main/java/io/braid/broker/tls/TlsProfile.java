@@ -26,6 +26,12 @@ import org.slf4j.LoggerFactory;
  * The TLS provider, protocols and cipher suites of a listener. The JDK defines what is allowed, as it does for Kafka;
  * BoringSSL is used only if it allows no more than the JDK and accepts the same clients.
  *
+ * <p>BoringSSL cannot disable TLS 1.3 suites, or use suites with DHE or with CBC and SHA-2, so
+ * {@code ssl.cipher.suites} selects the JDK. It accepts only RSA, P-256 and P-384 keys, so client certificates and
+ * other node keys do too. It cannot apply {@code java.security.properties}, {@code jdk.tls.namedGroups} or
+ * {@code jdk.tls.server.*}, and is not used for protocols before TLS 1.2. Configured values that the JVM disables are
+ * ignored ({@code event=tls_values_unused}), and the node does not start if none remain.
+ *
  * @param jdk the JDK provider to use, or empty for BoringSSL
  * @param reason why the JDK provider is used; empty for BoringSSL
  */

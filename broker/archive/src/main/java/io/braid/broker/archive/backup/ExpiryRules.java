@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 /**
  * Decides which restore points and attempts have expired. Pure.
  *
+ * <p>The retention also applies to manual points. The newest points stay if periodic points are enabled and the
+ * interval does not exceed the retention, and while a shard is offline. If the first point of a day or week is damaged,
+ * its first intact one stays too.
+ *
  * @param keepsNewest whether the newest point and the newest intact one stay until others replace them
  */
 record ExpiryRules(PointRetention retention, boolean keepsNewest) {

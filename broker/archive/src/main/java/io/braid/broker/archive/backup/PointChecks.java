@@ -14,7 +14,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the restore points in turn, from the newest to the oldest, and updates their marks. Owned by one thread; blocks. */
+/**
+ * Checks the restore points in turn, from the newest to the oldest, and updates their marks. Owned by one thread; blocks.
+ *
+ * <p>In each {@code remote.storage.check.interval.ms}, one broker checks the catalogs and the sizes of the objects and
+ * snapshots of four points, and downloads the objects that are known to be corrupt. A successful check, or a
+ * verification through a broker, removes the mark.
+ */
 final class PointChecks {
     static final int POINTS_PER_ROUND = 4;
     private static final Logger LOG = LoggerFactory.getLogger(PointChecks.class);

@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
  *       both stop, well within the sweeper's grace period.
  *   <li>The check wraps the store, so it covers sweeps, point expiry, removed archives and any future deleter.
  * </ul>
+ *
+ * <p>Each broker renews its claim at startup, every minute, and within 10 s of a change. If the original has renewed a
+ * claim since the snapshot, the copy is fenced. If the copy claims first, a stopped original is fenced when it starts;
+ * with a running original, both are fenced within two minutes.
  */
 public final class FencedStore extends InterceptingStore {
     private static final Logger LOG = LoggerFactory.getLogger(FencedStore.class);

@@ -11,5 +11,14 @@
  *
  * <p>The driver ends open transactions. A point can have a commit decision without all its markers, so the driver
  * replays the point's {@code __transaction_state} ({@code PendingCommits}) when it meets an open transaction.
+ *
+ * <p>A restore holds its point, which survives an outage of up to seven days. Views, queues and scans can receive
+ * records before it finishes. It downloads the metadata of each point that it considers. For each shard that held a
+ * selected partition, it downloads the state, the indexes and the unarchived records, and then the blocks with that
+ * partition's batches. Group offsets and open transactions add the coordinators' shards.
+ *
+ * <p>The broker that receives the command opens one shard at a time under {@code restore-scratch} in its first log
+ * directory, with a 64 MiB cache, and sends 2 MiB at a time to the leaders. Client quotas and limits on stored bytes do
+ * not apply. A cluster accepts eight restores, and each broker runs one at a time.
  */
 package io.braid.broker.archive.online;

@@ -14,6 +14,11 @@ import java.util.stream.Stream;
 /**
  * A proxy and the hosts that bypass it. The SDK selects variables by the proxy's scheme instead of the endpoint's, and
  * does not support domains or networks in {@code NO_PROXY}. Immutable.
+ *
+ * <p>Without {@code proxy}, Braid uses the first of {@code -Dhttps.proxyHost}, {@code -Dhttp.proxyHost},
+ * {@code HTTPS_PROXY} and {@code HTTP_PROXY}; an {@code http:} endpoint ignores the two for HTTPS. Lowercase variables
+ * take precedence. Hosts in {@code NO_PROXY} or {@code -Dhttp.nonProxyHosts} bypass that proxy, as in
+ * {@code NO_PROXY=localhost,.example.com,s3-*:9000,10.0.0.0/8}.
  */
 record ProxyRoute(ProxyUrl proxy, List<String> exclusions) {
     /**

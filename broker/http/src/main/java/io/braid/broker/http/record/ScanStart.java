@@ -18,7 +18,14 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Translates the start of a query into the cursor of a scan. Used by one thread at a time. */
+/**
+ * Translates the start of a query into the cursor of a scan. Used by one thread at a time.
+ *
+ * <p>{@code latest} starts after the records that are already written, including those of open transactions.
+ * {@code last:N} starts about N records before the end of each shard, or fewer if other topics have written much since.
+ * A time skips every record with an earlier timestamp, but if the partitions span more than 10,000, the scan still
+ * reads them.
+ */
 final class ScanStart {
     private static final int MAX_ATTEMPTS = 20;
     private static final int TAIL_PROBE_BYTES = 512 << 10;
