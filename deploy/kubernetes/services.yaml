@@ -1,3 +1,4 @@
+# Generated from deploy/helm/braid by deploy/helm/manifests.sh.
 # DNS names for the pods. They are published before the pods are ready, because the nodes must find each other to start.
 apiVersion: v1
 kind: Service

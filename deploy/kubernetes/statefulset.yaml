@@ -1,4 +1,5 @@
-# Three nodes, each a controller and a broker. Needs Kubernetes 1.28 or newer (spec.ordinals and the label pod-index).
+# Generated from deploy/helm/braid by deploy/helm/manifests.sh.
+# All nodes are in one StatefulSet, so that an update restarts only one at a time. Needs Kubernetes 1.28 or later.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -25,19 +26,21 @@ spec:
       labels:
         app.kubernetes.io/name: braid
       annotations:
-        prometheus.io/scrape: "true"
+        # Restarts the pods when Helm changes their configuration.
+        checksum/config: f440027640d9a8f89caf450abdcb2ed3c98b4bf442ba8752bd95003b8b95d16a
         prometheus.io/port: "9644"
+        prometheus.io/scrape: "true"
     spec:
       # Otherwise the braid service injects variables such as BRAID_PORT, which are not valid configuration keys.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       affinity:
@@ -58,10 +61,17 @@ spec:
         - name: braid
           image: braid:latest
           imagePullPolicy: IfNotPresent
+          # Pods that are not voters run only a broker.
+          command:
+            - bash
+            - -c
+            - |
+              [[ ,$BRAID_CONTROLLER_QUORUM_VOTERS =~ ,\ *$BRAID_NODE_ID@ ]] || export BRAID_PROCESS_ROLES=broker
+              exec /opt/braid/bin/braid start
           envFrom:
             - configMapRef:
                 name: braid
-            # Exists only in a secured cluster (secure/config.yaml), and overrides the ConfigMap above.
+            # Exists only in a secured cluster, and overrides the ConfigMap above.
             - configMapRef:
                 name: braid-secure
                 optional: true
@@ -110,10 +120,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           resources:
+            limits:
+              memory: 3Gi
             requests:
               cpu: "1"
-              memory: 3Gi
-            limits:
               memory: 3Gi
           securityContext:
             allowPrivilegeEscalation: false

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Validates deploy/kubernetes against the schemas in the kubernetes-validate package: tests/kubernetes/run.sh
-# Installs the package into a virtual environment (VENV); requires python3 with venv.
+# Checks the Helm chart and the generated manifests without a cluster: tests/kubernetes/run.sh
+# Requires helm or micromamba, and python3 with venv. Installs the kubernetes-validate package into a virtual environment (VENV).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 venv=${VENV:-/var/tmp/braid-kubernetes-validate-1.37}
@@ -10,4 +10,13 @@ if [ ! -e "$venv/.complete" ]; then
   "$venv/bin/pip" install -q --disable-pip-version-check kubernetes-validate==1.37.0
   touch "$venv/.complete"
 fi
-"$venv/bin/python" "$here/check.py" "$here/../../deploy/kubernetes"
+# shellcheck source=tools.sh
+. "$here/tools.sh"
+cd "$here/../.."
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+deploy/helm/manifests.sh "$work/manifests" 2> "$work/log" || { cat "$work/log"; exit 1; }
+diff -ru deploy/kubernetes "$work/manifests" || { echo "FAIL deploy/kubernetes is stale; run deploy/helm/manifests.sh"; exit 1; }
+"$venv/bin/python" "$here/check.py" deploy/kubernetes
+"$venv/bin/python" "$here/chart_test.py"

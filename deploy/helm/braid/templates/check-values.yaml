@@ -1,0 +1,32 @@
+{{- /* Rejects the mistakes that values.schema.json cannot detect or explain. */}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,51}$" .Release.Name) }}
+  {{- fail (printf "the release name %s cannot name a service and its pods; use a letter, then up to 51 letters, digits or hyphens" .Release.Name) }}
+{{- end }}
+{{- with .Values }}
+  {{- if gt (int .controllers) (int .replicas) }}
+    {{- fail (printf "controllers=%v exceeds replicas=%v; lower controllers" .controllers .replicas) }}
+  {{- end }}
+  {{- $limit := dig "limits" "memory" "" (.resources | default dict) | toString }}
+  {{- if and (regexMatch "^[0-9]+[MG]i?$" $limit) (gt (mul 2 (include "braid.mebibytes" .heap)) (int (include "braid.mebibytes" $limit))) }}
+    {{- fail (printf "heap=%s exceeds half of resources.limits.memory=%s; raise the limit" .heap $limit) }}
+  {{- end }}
+  {{- if and .gateway.enabled (not .gateway.host) }}
+    {{- fail "gateway.host is empty; set it to the name by which clients reach the gateway" }}
+  {{- end }}
+  {{- if and .gateway.enabled (not .security.enabled) (not .gateway.allowPlaintext) }}
+    {{- fail "gateway.enabled=true would expose an unsecured cluster; set security.enabled or gateway.allowPlaintext" }}
+  {{- end }}
+  {{- if and .security.secretName (not .security.enabled) }}
+    {{- fail (printf "security.secretName=%s does not secure the cluster by itself; set security.enabled" .security.secretName) }}
+  {{- end }}
+  {{- if and (or .objectStorage.region .objectStorage.endpoint .objectStorage.credentialsSecret) (not .objectStorage.url) }}
+    {{- fail "objectStorage.url is empty, so the other objectStorage values have no effect; set it" }}
+  {{- end }}
+  {{- range list "node.id" "broker.id" "process.roles" "broker.rack" "log.dir" "log.dirs" "controller.quorum.voters" "remote.storage.url"
+      "listeners" "advertised.listeners" "listener.security.protocol.map" "admin.listener" "controller.listener" "raft.listener"
+      "inter.broker.listener" "advertised.inter.broker.listener" }}
+    {{- if hasKey $.Values.config . }}
+      {{- fail (printf "config sets %s, which the chart manages; remove the key" .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,30 @@
+{{- $factor := min .Values.replicas 3 }}
+{{- $keys := dict
+    "controller.quorum.voters" (include "braid.voters" .)
+    "default.replication.factor" $factor
+    "min.insync.replicas" (max 1 (sub $factor 1))
+    "min.brokers.for.pool" $factor }}
+{{- with .Values.objectStorage }}
+  {{- range $key, $value := dict "url" .url "s3.region" .region "s3.endpoint" .endpoint }}
+    {{- if $value }}{{ $_ := set $keys (print "remote.storage." $key) $value }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- if .Values.gateway.enabled }}
+  {{- $_ := set $keys "listeners" "PLAINTEXT://0.0.0.0:9092,GATEWAY://0.0.0.0:9096" }}
+  {{- $_ := set $keys "listener.security.protocol.map" "GATEWAY:PLAINTEXT" }}
+  {{- $_ := set $keys "listener.name.gateway.gateway" true }}
+{{- end }}
+{{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
+# Holds keys of docs/reference/configuration.md as BRAID_<KEY>. Changes take effect when the pods restart.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}
+  labels:
+    {{ include "braid.label" . }}
+data:
+  # At most half of the memory limit. The rest is for buffers and the page cache.
+  BRAID_HEAP: {{ .Values.heap }}
+  # The security protocol of the client listener, used in the advertised addresses.
+  CLIENT_PROTOCOL: PLAINTEXT
+  {{- include "braid.variables" $keys | nindent 2 }}

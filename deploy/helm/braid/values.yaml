@@ -1,0 +1,103 @@
+# See docs/guides/deploy.md. All objects are named after the release.
+
+image:
+  repository: braid
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # The names of secrets with registry credentials.
+  pullSecrets: []
+
+# The number of pods. Each is a broker, and the first ones are also controllers.
+replicas: 3
+controllers: 3
+
+# At most half of the memory limit. The rest is for buffers and the page cache.
+heap: 1g
+resources:
+  requests:
+    cpu: "1"
+    memory: 3Gi
+  limits:
+    memory: 3Gi
+
+# Each pod's volume. Kubernetes does not allow changes to these values after the installation.
+persistence:
+  size: 50Gi
+  storageClass: ""
+
+# Node keys of docs/reference/configuration.md, such as "log.retention.ms: 86400000". Pass secrets in extraEnv instead.
+config: {}
+
+# TLS on all connections, SASL and ACLs.
+security:
+  enabled: false
+  # The secret with the node files that "braid secure" generates. Defaults to RELEASE-secure.
+  secretName: ""
+
+# Requires an even spread of the pods over zones, and sets broker.rack.
+racks:
+  enabled: false
+  # The label of the machines that defines their zone.
+  topologyKey: topology.kubernetes.io/zone
+  # The pod's copy of that label. Kubernetes 1.35 and later copy the zone and the region.
+  podLabel: topology.kubernetes.io/zone
+
+# Tiered storage and backups.
+objectStorage:
+  # s3://bucket/prefix, or file:///directory in a shared volume. You cannot remove it later.
+  url: ""
+  region: ""
+  endpoint: ""
+  # A secret with the keys access-key and secret-key. Without it, brokers use the role of their service account or machine.
+  credentialsSecret: ""
+
+# One address for clients outside Kubernetes. Every pod forwards their requests to the leaders.
+gateway:
+  enabled: false
+  # The address to which clients connect. With the type NodePort, the port is also the node port.
+  host: ""
+  port: 9096
+  type: LoadBalancer
+  annotations: {}
+  loadBalancerSourceRanges: []
+  # Permits a gateway without security.enabled. Anyone who can reach it has full access.
+  allowPlaintext: false
+
+monitoring:
+  # A PodMonitor and a PrometheusRule for the Prometheus Operator.
+  podMonitor: false
+  alerts: false
+  # The labels by which your Prometheus selects both.
+  labels: {}
+  # Additional fields of the PodMonitor's endpoint, such as scheme, tlsConfig and basicAuth.
+  endpoint:
+    interval: 10s
+  # A ConfigMap for Grafana's dashboard sidecar, and the uid of the data source that the dashboards query.
+  dashboards: false
+  datasource: prometheus
+
+upgrade:
+  # Gives clients time to find a restarted pod before the next one stops.
+  minReadySeconds: 30
+  # The safety checks to skip in this upgrade: ready, replicas, controllers, security, objectStorage.
+  skipChecks: []
+
+# Requires a separate machine for each pod. Disable it only for development.
+separateMachines: true
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+serviceAccountName: ""
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

@@ -1,0 +1,114 @@
+"""Tests the objects that the Helm chart renders, and the values that it rejects. run.sh runs it in the repository's root."""
+
+import json
+import subprocess
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+import check
+import yaml
+
+CHART = "deploy/helm/braid"
+FEATURES = "--values=tests/kubernetes/values.yaml"
+
+
+def helm(*arguments):
+    return subprocess.run(["helm", *arguments, "--kube-version=1.35.0"], capture_output=True, text=True)
+
+
+def render(*options, release="braid"):
+    result = helm("template", release, CHART, *options)
+    assert result.returncode == 0, result.stderr
+    return {f"{item['kind']}/{item['metadata']['name']}": item for item in yaml.safe_load_all(result.stdout) if item}
+
+
+def pod(objects):
+    return objects["StatefulSet/braid"]["spec"]["template"]
+
+
+class ChartTest(unittest.TestCase):
+    def test_chart_passes_lint_and_has_the_projects_version(self):
+        result = helm("lint", "--strict", CHART, FEATURES)
+        self.assertEqual(result.returncode, 0, result.stdout)
+        chart = yaml.safe_load(Path(CHART, "Chart.yaml").read_text())
+        self.assertEqual({chart["version"], chart["appVersion"]}, {ElementTree.parse("pom.xml").findtext("{*}version")})
+
+    def test_all_features_render_valid_objects(self):
+        objects = render(
+            FEATURES,
+            "--set=controllers=5,replicas=5,monitoring.dashboards=false,persistence.storageClass=fast,image.pullSecrets={registry}",
+            "--set=serviceAccountName=s3,priorityClassName=high,nodeSelector.disk=ssd,tolerations[0].key=braid,podAnnotations.team=data",
+            "--set=extraVolumes[0].name=ca,extraVolumes[0].secret.secretName=ca,extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/ca",
+            "--set=gateway.annotations.team=data,gateway.loadBalancerSourceRanges={192.0.2.0/24}",
+        )
+        self.assertEqual(check.problems(objects), [])
+        self.assertLessEqual({"serviceAccountName", "priorityClassName", "nodeSelector", "tolerations", "imagePullSecrets"}, set(pod(objects)["spec"]))
+
+    def test_values_of_the_guide_enable_every_feature(self):
+        values = Path("docs/guides/deploy.md").read_text().partition("```yaml")[2].partition("```")[0]
+        objects = render(*[f"--set-json={key}={json.dumps(value)}" for key, value in yaml.safe_load(values).items()])
+        self.assertLessEqual({"ConfigMap/braid-secure", "Service/braid-gateway", "PodMonitor/braid"}, set(objects))
+
+    def test_config_overrides_the_defaults_and_keeps_its_notation(self):
+        objects = render(FEATURES, '--set-json=config={"min.insync.replicas": 3, "listener.name.sasl_ssl.scram-sha-256.x": "a: b"}')
+        variables = objects["ConfigMap/braid"]["data"] | objects["ConfigMap/braid-secure"]["data"]
+        self.assertEqual(variables["BRAID_MIN_INSYNC_REPLICAS"], "3")
+        self.assertEqual(variables["BRAID_LISTENER_NAME_SASL__SSL_SCRAM___SHA___256_X"], "a: b")
+        objects = render(FEATURES)
+        variables = objects["ConfigMap/braid"]["data"] | objects["ConfigMap/braid-secure"]["data"]
+        self.assertEqual(variables["BRAID_LOG_RETENTION_MS"], "864000000")
+        self.assertEqual(variables["BRAID_AUTO_CREATE_TOPICS_ENABLE"], "false")
+        self.assertEqual(variables["BRAID_SUPER_USERS"], "User:admin;User:operator")
+
+    def test_pods_restart_for_a_new_configuration_but_not_for_a_new_broker(self):
+        original = pod(render())
+        self.assertNotEqual(pod(render("--set=config.flush=group")), original)
+        self.assertEqual(pod(render("--set=replicas=5")), original)
+
+    def test_releases_share_no_names_or_selectors(self):
+        objects = render(FEATURES, "--set=monitoring.dashboards=false", release="orders")
+        self.assertNotRegex(json.dumps(objects), r'braid-|io/name": "braid')
+        self.assertEqual([name for name in objects if "/orders" not in name], [])
+
+    def test_node_port_is_the_advertised_port(self):
+        objects = render("--set=gateway.enabled=true,gateway.allowPlaintext=true,gateway.host=a.test,gateway.type=NodePort,gateway.port=30096")
+        self.assertEqual(objects["Service/braid-gateway"]["spec"]["ports"][0]["nodePort"], 30096)
+        self.assertIn(",GATEWAY://a.test:30096", json.dumps(pod(objects)))
+
+    def test_monitoring_has_the_projects_rules_and_dashboards(self):
+        objects = render(FEATURES, "--set=monitoring.podMonitor=true,monitoring.alerts=true,monitoring.endpoint.scheme=https")
+        self.assertEqual(objects["PrometheusRule/braid"]["spec"], yaml.safe_load(Path("deploy/prometheus/alerts.yml").read_text()))
+        (endpoint,) = objects["PodMonitor/braid"]["spec"]["podMetricsEndpoints"]
+        self.assertEqual(endpoint["scheme"], "https")
+        self.assertIn({"targetLabel": "job", "replacement": "braid"}, endpoint["relabelings"])
+        dashboards = objects["ConfigMap/braid-dashboards"]["data"]
+        self.assertEqual(set(dashboards), {f"braid-{file.name}" for file in Path("deploy/grafana/dashboards").iterdir()})
+        for dashboard in dashboards.values():
+            self.assertEqual({panel["datasource"]["uid"] for panel in json.loads(dashboard)["panels"] if "datasource" in panel}, {"prometheus"})
+
+    def test_mistakes_are_rejected_by_name(self):
+        for setting, message in {
+            "replicaCount=5": "replicaCount",
+            "security.enable=true": "enable",
+            "security.secretName=keys": "set security.enabled",
+            "replicas=1": "controllers=3 exceeds replicas=1",
+            "heap=1Gi": "heap",
+            "heap=2g": "exceeds half of resources.limits.memory=3Gi",
+            "image.repository=braid:latest": "repository",
+            "config.log.retention.ms=1": "log",
+            "config.listeners=SSL://:1": "config sets listeners",
+            "objectStorage.url=bucket": "url",
+            "objectStorage.region=us-east-1": "objectStorage.url is empty",
+            "gateway.enabled=true": "gateway.host is empty",
+            "gateway.enabled=true,gateway.host=a.test": "unsecured",
+            "gateway.host=a.test:9096": "host",
+        }.items():
+            with self.subTest(setting):
+                result = helm("template", "braid", CHART, "--set", setting)
+                self.assertNotEqual(result.returncode, 0)
+                self.assertIn(message, result.stderr.partition("Error:")[2])
+
+
+if __name__ == "__main__":
+    unittest.main()
