@@ -28,5 +28,9 @@
  * <p>When a disk is full, the broker rejects appends but still accepts deletions. The log first unlinks dead segments.
  * It then runs, without throttling, any merge that frees space and whose output fits on the disk. The directory's
  * reserve file provides that room.
+ *
+ * <p>Limitations: While a log is being compacted, its other segments can be deleted but not merged. This can take long
+ * for a very large partition. A merge may copy a segment that would soon have been deleted. Without an object store,
+ * the 7-day limit on the age of dead bytes restarts with the node.
  */
 package io.braid.log.merge;

@@ -8,5 +8,8 @@
  * <p>A fetch session with over 1,024 partitions packs those of topics that have at least 64. Each such topic adds 640
  * bytes plus 192 per shard, and each busy partition 256 bytes, for up to 1,024 partitions or a sixteenth of the
  * session. Partitions that were moved are not packed, and neither is a gateway's own copy of a session.
+ *
+ * <p>If more data is available than fits, the broker responds regardless of min bytes, and starts the next response
+ * with the omitted partitions. Replica id -2 reads committed records from any replica, except of views.
  */
 package io.braid.broker.fetch;

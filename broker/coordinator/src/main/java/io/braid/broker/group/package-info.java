@@ -15,5 +15,11 @@
  * The core never reads or writes a run itself; it returns computations that do.
  *
  * <p>Read {@link io.braid.broker.group.GroupCore} first, then {@link io.braid.broker.group.DecisionContext}.
+ *
+ * <p>Limitations: A follower writes offset checkpoints only while it is in sync. If it becomes the coordinator just
+ * after a move or an outage, it first replays the records that it has copied. Only partitions of
+ * {@code __consumer_offsets} with at least 50,000 offsets on disk and at most 200,000 entries on the heap have
+ * checkpoints. Other coordinators, including those of transactions and queues, replay up to five times their state.
+ * Offsets in open transactions stay on the heap.
  */
 package io.braid.broker.group;

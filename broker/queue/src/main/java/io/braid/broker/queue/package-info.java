@@ -16,5 +16,12 @@
  * not count an interrupted attempt. An accepted record can still arrive in a delayed response or, without ordering,
  * from a former leader that has not noticed the change. A change of the group's coordinator affects neither locks nor
  * acknowledgments.
+ *
+ * <p>Limitations: With ordering, each key that waits for a retry or a delay needs memory. A 1 GiB heap holds about
+ * 200,000 such keys per partition, 100,000 per tenant in a partition, and 400,000 per broker. Beyond that, new records
+ * wait, and the status says so. In a view, a key that has fallen behind catches up by scanning the shard instead of its
+ * partition's index. In a topic with more than 64 partitions, a backlog that no worker has fetched gets retention
+ * warnings only while its user holds less than 30% of its share of memory. In any topic, an added partition may get
+ * none before the first fetch.
  */
 package io.braid.broker.queue;

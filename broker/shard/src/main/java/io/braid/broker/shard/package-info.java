@@ -8,5 +8,16 @@
  * hosts, and {@link io.braid.broker.shard.AssignedShards} applies the metadata image to them.
  * {@link io.braid.broker.shard.Shards} is the entry point for request handlers, and
  * {@link io.braid.broker.shard.ShardReplication} is the entry point for the replication network layer.
+ *
+ * <p>When an idempotent producer retries a batch other than its last, the broker searches the partition's newest 100
+ * batches for it. If the batch is older, compacted or deleted, the broker acknowledges it without an offset, unless the
+ * search passed five later batches of that producer. This assumes that a producer retries its batches in order. If the
+ * leader rejected a producer's first batch with a retriable error, later batches get OUT_OF_ORDER_SEQUENCE_NUMBER until
+ * the producer has retried it.
+ *
+ * <p>Limitations: A shard thread occasionally reads partition state from disk itself, such as for a partition with
+ * aborted transactions. A new leader checks 2,000 topics per second in each shard for deletions that its predecessor
+ * missed. Their data stays on disk until then. The aborted transactions of archived records use memory while their
+ * partition is cached.
  */
 package io.braid.broker.shard;

@@ -8,5 +8,7 @@
  *
  * <p>A request retries throttling, server errors and failed connections for {@code remote.storage.request.timeout.ms}
  * (30 s). Once a request has timed out, others get three attempts until the store responds again.
+ *
+ * <p>Limitations: An upload to S3 reads its data twice.
  */
 package io.braid.broker.archive.store;
