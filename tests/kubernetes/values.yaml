@@ -12,8 +12,6 @@ config:
 security:
   enabled: true
 racks:
-  # Kubernetes 1.34 copies this label instead of the standard one.
-  podLabel: topology.k8s.io/zone
   enabled: true
 objectStorage:
   url: s3://braid/archive
