@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Benchmarks Braid against Apache Kafka 4.3.1 on this machine. Downloads Kafka into perf/target with Maven, then runs
 # `bin/braid perf compare`.
-#   perf/compare.sh [--core] [--only WORKLOAD,...] [--list] ...    see --help
+#   perf/compare.sh [--all]  [--only WORKLOAD,...] [--list] ...    see --help
 #   perf/compare.sh --fetch                                        only downloads Kafka and prints its path
 #   perf/compare.sh --fetch-mirror-maker                           the same, including MirrorMaker 2
 # Set KAFKA_HOME to use an existing distribution or jar directory.

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prints the figures for docs/reference/measurements.md: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an empty
+ * Measures the quorum's latency and heap: {@code java ... MeasureQuorum DIRECTORY TOPICS}, with an empty
  * directory. Not a test, because the figures depend on the machine.
  */
 final class MeasureQuorum {

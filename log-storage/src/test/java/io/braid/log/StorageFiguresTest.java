@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures the log's performance on its critical paths. By default the sizes are small and only correctness is checked.
- * With {@code -Dbraid.figures.dir=DIR}, the tests use the sizes of docs/reference/measurements.md and each prints a JSON line.
+ * With {@code -Dbraid.figures.dir=DIR}, the tests use up to 8 GiB in that directory, and each prints a JSON line.
  * Cold means that the log's files are not in the page cache.
  */
 class StorageFiguresTest {

@@ -1,5 +1,6 @@
 package io.braid.perf.compare;
 
+import io.braid.perf.measure.IdleMachine;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
@@ -38,13 +39,15 @@ final class BenchmarkRunner {
      * @param quick whether to mark the results as a quick run
      * @param patience the maximum wait for the machine to become idle
      * @param brokers the brokers to run, in order
+     * @param rounds the number of rounds of every workload
      */
     record Setup(
             Map<String, Path> installations,
             Optional<String> heap,
             boolean quick,
             Duration patience,
-            List<String> brokers) {}
+            List<String> brokers,
+            int rounds) {}
 
     /** A broker's nodes, their directory, and the arguments that a client needs to connect. */
     private record Running(LocalCluster nodes, Path directory, List<String> access) {}
@@ -87,7 +90,7 @@ final class BenchmarkRunner {
 
     private int run(Session session, Predicate<Workload> wanted) throws IOException, InterruptedException {
         int failed = 0;
-        for (int round = 1; round <= session.rounds(); round++) {
+        for (int round = 1; round <= setup.rounds(); round++) {
             for (String broker : setup.brokers()) {
                 List<Workload> open = open(session, wanted, broker, round);
                 if (!open.isEmpty()) {
@@ -103,7 +106,7 @@ final class BenchmarkRunner {
     private List<Workload> open(Session session, Predicate<Workload> wanted, String broker, int round) {
         return session.workloads().stream()
                 .filter(wanted)
-                .filter(workload -> workload.brokers().contains(broker) && round <= workload.rounds())
+                .filter(workload -> workload.brokers().contains(broker))
                 .filter(workload -> !raw.isDone(workload, broker, round))
                 .toList();
     }
@@ -181,7 +184,7 @@ final class BenchmarkRunner {
     /** Starts the nodes. Once per round, also records the startup time of a single node. */
     private void start(Session session, LocalCluster nodes, String broker, int round)
             throws IOException, InterruptedException {
-        Workload start = Workload.both("start", "node startup with an empty data directory", session.rounds(), "start");
+        Workload start = Workload.both("start", "node startup with an empty data directory", "start");
         IdleMachine.await(List.of(), setup.patience());
         long startedNs = System.nanoTime();
         nodes.start();
@@ -224,6 +227,8 @@ final class BenchmarkRunner {
                         broker,
                         "--kafka-home",
                         setup.installations().get(broker).toString()));
+                nodeSettings(session, broker)
+                        .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
             }
             failed += one(workload, broker, round, List.of(), arguments);
         }
@@ -242,6 +247,9 @@ final class BenchmarkRunner {
     private int one(Workload workload, String broker, int round, List<Long> pids, List<String> arguments)
             throws IOException, InterruptedException {
         double before = IdleMachine.await(pids, setup.patience());
+        if (before >= IdleMachine.BUSY_PERCENT) {
+            say("warning: the machine is busy; other processes use " + Math.round(before) + "% of a core");
+        }
         say(broker + ", round " + round + ": " + workload.name() + ": " + workload.title());
         PerfProcess.Outcome outcome = tool.run(arguments);
         List<ResultLine> lines = new ArrayList<>();

@@ -28,9 +28,9 @@ record BenchmarkSize(
         int rate,
         int connections) {
 
-    /** About two and a half hours on two cores. */
+    /** The size of the published comparison: three rounds of 30 s for every workload. */
     static final BenchmarkSize FULL = new BenchmarkSize(
-            3, 5, 3, 30, 2, 1_000_000, "1000,10000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
+            3, 30, 3, 30, 2, 1_000_000, "1000,10000", "1000,10000,100000,1000000", 3_000, 50_000, 10_000);
 
     /** One round with smaller loads. */
     static final BenchmarkSize QUICK =
@@ -42,18 +42,9 @@ record BenchmarkSize(
     /** A smoke test whose results are meaningless. */
     static final BenchmarkSize TINY = new BenchmarkSize(1, 1, 1, 1, 0.01, 200, "10,20", "10,20", 20, 500, 50);
 
-    /** Returns the number of rounds for workloads that are slow or that only vary another one. */
-    int fewerRounds() {
-        return Math.max(1, rounds - 1);
-    }
-
-    /** Returns the number of rounds for workloads whose rounds often disagree. */
-    int moreRounds() {
-        return 2 * rounds - 1;
-    }
-
-    BenchmarkSize withRounds(int count) {
-        return withRounds(count, seconds);
+    /** Returns the most data that a producer may write in a round: 1 GB per second at the full size. */
+    double maxWrittenGb() {
+        return gb * seconds / 2;
     }
 
     BenchmarkSize withRounds(int count, int secondsEach) {

@@ -1,6 +1,7 @@
 package io.braid.perf.compare;
 
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.PerfProcess;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * {@code braid perf compare}: runs all workloads on both brokers and writes a report. {@code perf/compare.sh} downloads
+ * {@code braid perf compare}: runs the workloads on both brokers and writes a report. {@code perf/compare.sh} downloads
  * Apache Kafka and calls this command.
  */
 @Command(
@@ -44,21 +45,25 @@ public final class CompareCommand extends PerfCommand {
             names = "--only",
             paramLabel = "WORKLOAD,...",
             split = ",",
-            description = "Run only these workloads; see --list.")
+            description = "Run only these workloads; see --all --list.")
     private Set<String> only = Set.of();
 
-    @Option(
-            names = "--core",
-            description = "Run only the main throughput and latency workloads, plus those of --only: about 20 minutes.")
+    @Option(names = "--core", description = "Run only the main throughput and latency workloads, plus those of --only.")
     private boolean core;
+
+    @Option(names = "--all", description = "Run every workload instead of the published ones; takes many hours.")
+    private boolean all;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Rounds of the main workloads; most others run one fewer (default: 3, or 1 with --quick).")
+            description = "Rounds of every workload (default: 3, or 1 with --quick).")
     private Optional<Integer> rounds = Optional.empty();
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Measurement time of a round (default: 5).")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Measurement time of a round (default: 30, or 5 with --quick).")
     private Optional<Integer> seconds = Optional.empty();
 
     @Option(names = "--list", description = "List the workloads and their commands, and exit.")
@@ -68,8 +73,8 @@ public final class CompareCommand extends PerfCommand {
             names = "--brokers",
             paramLabel = "NAME,...",
             split = ",",
-            defaultValue = "braid,kafka,limit",
-            description = "Brokers to run, in order; limit is the minimal server.")
+            defaultValue = "braid,kafka",
+            description = "Brokers to run, in order: braid, kafka, or limit for the minimal server.")
     private List<String> brokers;
 
     @Option(names = "--heap", description = "Heap size per node (default: 1g, or 2g for the device workloads).")
@@ -96,9 +101,10 @@ public final class CompareCommand extends PerfCommand {
         int duration = seconds.orElse(size.seconds());
         require(duration >= 1, "--seconds must be at least 1, but is " + duration);
         List<Session> sessions = new Workloads(size.withRounds(count, duration)).sessions();
+        rejectIf(all && (core || !only.isEmpty()), "--all cannot be combined with --core or --only");
         validate(sessions);
         if (list) {
-            print(sessions);
+            print(sessions, count);
             return 0;
         }
         Path braid = BraidNodes.command();
@@ -106,7 +112,13 @@ public final class CompareCommand extends PerfCommand {
         ResultFile raw = new ResultFile(out.resolve("raw.jsonl"));
         PrintWriter progress = err();
         String options = measurementOptions(duration);
-        raw.start(MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir"))), options)
+        ResultLine machine = MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir")));
+        Optional<String> conflict = raw.conflict(machine);
+        if (conflict.isPresent()) {
+            log("cannot resume " + raw.path() + ": " + conflict.get() + "; choose another --out");
+            return 2;
+        }
+        raw.start(machine, options)
                 .ifPresent(first -> progress.printf(
                         "compare: warning: %s has results for '%s', but this run uses '%s'. Completed rounds are not"
                                 + " repeated, and the report mixes both; choose another --out to keep them apart%n",
@@ -118,7 +130,8 @@ public final class CompareCommand extends PerfCommand {
                 heap,
                 quick || tiny,
                 tiny ? Duration.ZERO : Duration.ofSeconds(60),
-                brokers);
+                brokers,
+                count);
         int failed = new BenchmarkRunner(setup, raw, tool, progress).run(sessions, this::selected);
         return report(tool, raw.path(), out) && failed == 0 ? 0 : 1;
     }
@@ -130,7 +143,8 @@ public final class CompareCommand extends PerfCommand {
     }
 
     private boolean selected(Workload workload) {
-        return only.contains(workload.name()) || (core ? Workloads.CORE.contains(workload.name()) : only.isEmpty());
+        List<String> preset = core ? Workloads.CORE : only.isEmpty() ? Workloads.PUBLISHED : List.of();
+        return all || only.contains(workload.name()) || preset.contains(workload.name());
     }
 
     private boolean report(PerfProcess tool, Path raw, Path directory) throws IOException, InterruptedException {
@@ -148,7 +162,7 @@ public final class CompareCommand extends PerfCommand {
                 .map(Workload::name)
                 .collect(Collectors.toSet());
         only.stream().filter(name -> !names.contains(name)).findFirst().ifPresent(name -> {
-            throw new ParameterException(spec.commandLine(), "unknown workload '" + name + "'; see --list");
+            throw new ParameterException(spec.commandLine(), "unknown workload '" + name + "'; see --all --list");
         });
         brokers.stream()
                 .filter(name -> !Workload.WITH_LIMIT.contains(name))
@@ -158,16 +172,13 @@ public final class CompareCommand extends PerfCommand {
                 });
     }
 
-    private void print(List<Session> sessions) {
+    private void print(List<Session> sessions, int count) {
         for (Session session : sessions) {
             for (Workload workload :
                     session.workloads().stream().filter(this::selected).toList()) {
                 out().printf(
                                 "%-24s %-17s %d  %s%n",
-                                workload.name(),
-                                String.join(",", workload.brokers()),
-                                workload.rounds(),
-                                workload.command());
+                                workload.name(), String.join(",", workload.brokers()), count, workload.command());
             }
         }
         out().flush();

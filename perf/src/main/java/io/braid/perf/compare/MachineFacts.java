@@ -15,6 +15,9 @@ import java.util.Optional;
  * call, so a reader that starts with a single byte loses the rest. Stateless; blocks.
  */
 final class MachineFacts {
+    /** The fields that must be equal for all results of a comparison. */
+    static final List<String> IDENTITY = List.of("Braid", "cpu", "cores", "JDK");
+
     private static final Duration QUICK = Duration.ofSeconds(20);
 
     private MachineFacts() {}
@@ -35,10 +38,19 @@ final class MachineFacts {
                 .put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"))
                 .put("open files (ulimit -Hn)", outputOf("sh", "-c", "ulimit -Hn"))
                 .put("vm.max_map_count", proc("/proc/sys/vm/max_map_count"))
-                .put("Braid", outputOf("git", "-C", root.toString(), "log", "-1", "--format=commit %h of %cs"))
+                .put("Braid", commit(root))
                 .put("Apache Kafka", "4.3.1, KRaft");
         readAhead(data).ifPresent(kb -> line.put("read-ahead of the disk, KB", kb));
         return line;
+    }
+
+    /** Names the commit, and a hash of any uncommitted changes to tracked files outside the manual. */
+    private static String commit(Path root) throws IOException, InterruptedException {
+        String commit = outputOf("git", "-C", root.toString(), "log", "-1", "--abbrev=8", "--format=commit %h of %cs");
+        String changes = outputOf("git", "-C", root.toString(), "diff", "HEAD", "--", ".", ":!docs", ":!*.md");
+        return changes.isEmpty() || commit.equals("unknown")
+                ? commit
+                : commit + " with uncommitted changes " + Integer.toHexString(changes.hashCode());
     }
 
     private static String outputOf(String... command) throws IOException, InterruptedException {

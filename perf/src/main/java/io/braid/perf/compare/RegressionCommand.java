@@ -53,8 +53,7 @@ public final class RegressionCommand extends PerfCommand {
                 "--release must be an executable file, but is " + release);
         require(rounds >= 1, "--rounds must be at least 1, but is " + rounds);
         require(tolerance >= 0, "--tolerance must be at least 0, but is " + tolerance);
-        Session session = new ReplayWorkloads((tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).withRounds(rounds))
-                .regression();
+        Session session = new ReplayWorkloads(tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).regression();
         List<String> names = session.workloads().stream().map(Workload::name).toList();
         require(names.containsAll(only), "--only accepts " + names + ", but is " + only);
         Path directory = out.isPresent() ? out.get() : Files.createTempDirectory("braid-regression-");
@@ -91,7 +90,8 @@ public final class RegressionCommand extends PerfCommand {
                 Optional.empty(),
                 tiny,
                 tiny ? Duration.ZERO : Duration.ofSeconds(10),
-                List.of(Workload.RELEASE, Workload.BRAID));
+                List.of(Workload.RELEASE, Workload.BRAID),
+                rounds);
         return new BenchmarkRunner(setup, raw, new PerfProcess(braid, Session.DEFAULT_HEAP, err()), err());
     }
 

@@ -25,15 +25,15 @@ final class ReplayWorkloads {
      */
     Session comparison(Workload endToEnd, List<Workload> clients) {
         List<Workload> all = new ArrayList<>(List.of(
-                latency().withRounds(extent.moreRounds()),
+                latency(),
                 endToEnd,
-                consume().withRounds(extent.moreRounds()).withWarmUp(3 * extent.warmUpSeconds()),
+                consume().withWarmUp(3 * extent.warmUpSeconds()),
                 uncompressed(16),
                 uncompressed(128)));
         for (String codec : List.of("lz4", "zstd", "snappy", "gzip")) {
             all.add(produce(codec, 128, codec));
-            all.add(produce(codec + "-1k", 1, codec).withRounds(extent.fewerRounds()));
-            all.add(produce(codec + "-1m", 1024, codec).withRounds(extent.fewerRounds()));
+            all.add(produce(codec + "-1k", 1, codec));
+            all.add(produce(codec + "-1m", 1024, codec));
         }
         all.addAll(clients);
         int seconds = extent.brokerWarmUpSeconds();
@@ -64,7 +64,6 @@ final class ReplayWorkloads {
                 Workloads.number(extent.connections()) + (tls ? " TLS" : "")
                         + " connections, one 100-byte record/s each",
                 Workload.BOTH,
-                extent.fewerRounds(),
                 Workloads.words("devices --connections " + extent.connections() + " --warm-up "
                         + extent.brokerWarmUpSeconds() + " --seconds " + extent.seconds()));
         return new Session(
@@ -83,7 +82,7 @@ final class ReplayWorkloads {
         return replay(
                 "replicated-128k",
                 "produce, 128 KB batches, three replicas",
-                "produce --replicas 3 --gb " + extent.gb());
+                "produce --replicas 3 --gb " + extent.maxWrittenGb() / 3);
     }
 
     private Workload latency() {
@@ -110,17 +109,12 @@ final class ReplayWorkloads {
                 name,
                 "produce, " + Workloads.number(batchKb) + " KB batches, "
                         + (codec.equals("none") ? "uncompressed" : codec),
-                "produce --batch " + batchKb * 1024 + " --compression " + codec + " --gb " + 2 * extent.gb());
+                "produce --batch " + batchKb * 1024 + " --compression " + codec + " --gb " + extent.maxWrittenGb());
     }
 
     private Workload replay(String name, String title, String arguments) {
         String times = " --seconds " + extent.seconds() + " --warm-up " + extent.warmUpSeconds();
-        return new Workload(
-                "replay-" + name,
-                title,
-                Workload.BOTH,
-                extent.rounds(),
-                Workloads.words("replay " + arguments + times));
+        return new Workload("replay-" + name, title, Workload.BOTH, Workloads.words("replay " + arguments + times));
     }
 
     /** Uses small requests, which reach the JIT compiler's thresholds soonest. */

@@ -52,6 +52,15 @@ final class ResultFile {
         return file;
     }
 
+    /** Describes how the commit or the machine differs from that of the existing results. */
+    Optional<String> conflict(ResultLine machineLine) {
+        Map<String, Object> now = ResultLine.parse(machineLine.text());
+        return MachineFacts.IDENTITY.stream()
+                .filter(name -> machine.get(name) != null && !machine.get(name).equals(now.get(name)))
+                .map(name -> name + " was '" + machine.get(name) + "', but is now '" + now.get(name) + "'")
+                .findFirst();
+    }
+
     /** Records the first run's machine and options. Returns those options if this run resumes with different ones. */
     Optional<String> start(ResultLine machineLine, String options) throws IOException {
         if (machine.isEmpty()) {

@@ -57,8 +57,4 @@ record Session(
         return new Session(
                 name, nodes, tls, keepNodes, DEFAULT_HEAP, both, Workloads.KAFKA_SETTINGS, warmUp, workloads);
     }
-
-    int rounds() {
-        return workloads.stream().mapToInt(Workload::rounds).max().orElse(0);
-    }
 }

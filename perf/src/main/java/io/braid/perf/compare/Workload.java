@@ -9,10 +9,9 @@ import java.util.List;
  * @param name a stable identifier without spaces, used to resume a run
  * @param title the display name
  * @param brokers the servers that can run the workload
- * @param rounds the maximum number of rounds per broker
  * @param arguments the arguments of {@code braid perf}, except those that identify the nodes
  */
-record Workload(String name, String title, List<String> brokers, int rounds, List<String> arguments) {
+record Workload(String name, String title, List<String> brokers, List<String> arguments) {
     static final String BRAID = "braid";
     static final String KAFKA = "kafka";
     /** The minimal server of {@code replay --limit}. */
@@ -28,27 +27,23 @@ record Workload(String name, String title, List<String> brokers, int rounds, Lis
         arguments = List.copyOf(arguments);
     }
 
-    static Workload both(String name, String title, int rounds, String... arguments) {
-        return new Workload(name, title, BOTH, rounds, List.of(arguments));
+    static Workload both(String name, String title, String... arguments) {
+        return new Workload(name, title, BOTH, List.of(arguments));
     }
 
-    static Workload braidOnly(String name, String title, int rounds, String... arguments) {
-        return new Workload(name, title, List.of(BRAID), rounds, List.of(arguments));
-    }
-
-    Workload withRounds(int count) {
-        return new Workload(name, title, brokers, count, arguments);
+    static Workload braidOnly(String name, String title, String... arguments) {
+        return new Workload(name, title, List.of(BRAID), List.of(arguments));
     }
 
     /** Replaces the value of {@code --warm-up}, which the arguments must contain. */
     Workload withWarmUp(int seconds) {
         List<String> changed = new ArrayList<>(arguments);
         changed.set(changed.indexOf("--warm-up") + 1, String.valueOf(seconds));
-        return new Workload(name, title, brokers, rounds, changed);
+        return new Workload(name, title, brokers, changed);
     }
 
     Workload on(List<String> others) {
-        return new Workload(name, title, others, rounds, arguments);
+        return new Workload(name, title, others, arguments);
     }
 
     /** Returns the command line that reproduces the workload. */

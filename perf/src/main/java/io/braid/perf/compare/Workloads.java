@@ -24,6 +24,22 @@ final class Workloads {
     /** A placeholder in workload arguments for the nodes' data directory. */
     static final String DATA = "DIR";
 
+    /** The workloads of the published comparison, which run by default. Change this list only before a run. */
+    static final List<String> PUBLISHED = List.of(
+            "replay-consume",
+            "replay-128k",
+            "replay-lz4",
+            "replay-zstd",
+            "produce-16k",
+            "end-to-end",
+            "groups-commits",
+            "transactions-small",
+            "devices",
+            "tls-produce-128k",
+            "replicated-128k",
+            "partitions",
+            "failover");
+
     /** The workloads that {@code --core} selects. */
     static final List<String> CORE = List.of(
             "replay-latency",
@@ -38,7 +54,7 @@ final class Workloads {
     private static final int SPREAD_TOPIC = 1_000;
 
     /** The step timeout for Apache Kafka's partition series, which hangs at a low open file limit. */
-    private static final String LIMIT = " --limit 180";
+    private static final String LIMIT = " --limit 300";
 
     private static final String KAFKA_CLIENTS = "kafka";
     private static final String BRAIDS_CLIENT = "braid";
@@ -55,14 +71,14 @@ final class Workloads {
         return List.of(
                 fresh(produce("produce-128k", 128, 1, KAFKA_CLIENTS)),
                 fresh(endToEnd(KAFKA_CLIENTS)),
-                replay.comparison(messaging(100, extent.rounds(), 7 * extent.warmUpSeconds()), clients()),
+                replay.comparison(messaging(100), clients()),
                 views(),
                 replay.devices(false),
                 replay.devices(true),
                 large(),
                 tls(),
                 threeNodes(),
-                series("partitions", "topics of 1,000 partitions", "partitions", ""),
+                partitions(),
                 topics(),
                 failover());
     }
@@ -79,16 +95,15 @@ final class Workloads {
                         "fresh-" + warm.name(),
                         "no warm-up: " + warm.title(),
                         warm.brokers(),
-                        warm.rounds(),
                         warm.withWarmUp(0).arguments())));
     }
 
     /**
-     * Gives a workload all rounds and a long warm-up. In a shorter run, the JIT compilers are still busy, and Kafka's topic is
+     * Gives a workload a long warm-up. In a shorter run, the JIT compilers are still busy, and Kafka's topic is
      * deleted before the kernel starts to write it to disk.
      */
     private Workload steady(Workload workload) {
-        return workload.withRounds(extent.rounds()).withWarmUp(4 * extent.warmUpSeconds());
+        return workload.withWarmUp(4 * extent.warmUpSeconds());
     }
 
     /** Returns the workloads that use a client library and few partitions. */
@@ -99,35 +114,30 @@ final class Workloads {
         all.add(steady(produce("produce-128k", 128, 1, BRAIDS_CLIENT)));
         all.add(consume(KAFKA_CLIENTS));
         all.add(consume(BRAIDS_CLIENT));
-        all.add(endToEnd(KAFKA_CLIENTS));
-        all.add(endToEnd(BRAIDS_CLIENT));
+        all.add(steady(endToEnd(KAFKA_CLIENTS)));
+        all.add(steady(endToEnd(BRAIDS_CLIENT)));
         all.add(Workload.both(
                 "hot-partition",
                 "20 consumers tail one partition, 1 KB records, " + number(extent.rate() / 100) + "/s",
-                extent.fewerRounds(),
                 concat("end-to-end --partitions 1 --consumers 20 --rate " + extent.rate() / 100, times())));
         all.add(Workload.both(
                 "catch-up",
                 "a consumer reads from disk while a producer writes 1 MB/s",
-                extent.rounds(),
                 concat("catch-up --partitions 16 --rate 1000 --gb " + extent.gb() + " --data " + DATA, times())));
 
         all.add(Workload.both(
                         "groups-commits",
                         "20 groups commit 10 offsets each, synchronously",
-                        extent.moreRounds(),
                         concat("groups commits", times()))
-                .withWarmUp(extent.brokerWarmUpSeconds()));
+                .withWarmUp(extent.brokerWarmUpSeconds() / 2));
         all.add(Workload.both(
                 "groups-rebalance",
                 "50 members share 1,000 partitions",
-                extent.rounds(),
-                concat("groups rebalance", "--members 50 --partitions 1000 --seconds " + 2 * extent.seconds())));
+                concat("groups rebalance", "--members 50 --partitions 1000 --seconds " + extent.seconds())));
         transactions(all);
         all.add(steady(Workload.both(
                 "tenants",
                 "a tenant writes 1 MB/s, alone and while another saturates a 5 MB/s quota",
-                extent.fewerRounds(),
                 concat("tenants --quota 5000000 --rate 1000 --partitions 16", times()))));
         for (int partitions : new int[] {100, 1_000}) {
             if (partitions <= extent.partitions()) {
@@ -138,17 +148,16 @@ final class Workloads {
         return all;
     }
 
-    /** Returns the workloads with many partitions, groups or ids. They run once, because Kafka takes long to set them up. */
+    /** Returns the workloads with many partitions, groups or ids. */
     private Session large() {
         List<Workload> all = new ArrayList<>();
         // The heap measurements come first, because the deletion of an earlier topic would shrink the heap.
         all.add(Workload.both(
                 "groups-many",
                 "1,000 groups of one member",
-                1,
                 concat("groups many", "--groups 1000 --seconds " + extent.seconds())));
         largeTransactions(all);
-        all.add(messaging(1_000, 1, 7 * extent.warmUpSeconds()));
+        all.add(messaging(1_000));
         spread(all);
         return new Session("one node with many partitions", 1, false, KAFKA_SETTINGS, warmUp(1), all);
     }
@@ -165,17 +174,12 @@ final class Workloads {
                         consume(KAFKA_CLIENTS),
                         consume(BRAIDS_CLIENT))
                 .map(plain -> new Workload(
-                        "tls-" + plain.name(),
-                        "TLS 1.3: " + plain.title(),
-                        plain.brokers(),
-                        plain.rounds(),
-                        plain.arguments()))
+                        "tls-" + plain.name(), "TLS 1.3: " + plain.title(), plain.brokers(), plain.arguments()))
                 .collect(Collectors.toList());
         all.add(Workload.both(
                 "tls-connections",
                 "TLS 1.3: a producer writes 1 MB/s, before and while " + number(extent.connections())
                         + " connections open concurrently",
-                1,
                 concat("connections --connections " + extent.connections() + " --rate 1000 --partitions 16", times())));
         return Session.withPromptDeletion("one node with TLS", 1, true, true, warmUp(1), all);
     }
@@ -191,64 +195,59 @@ final class Workloads {
                         produce("replicated-16k", 16, 3, KAFKA_CLIENTS),
                         produce("replicated-128k", 128, 3, KAFKA_CLIENTS),
                         produce("replicated-128k", 128, 3, BRAIDS_CLIENT),
-                        new ReplayWorkloads(extent).replicated().withRounds(extent.fewerRounds())));
+                        new ReplayWorkloads(extent).replicated()));
     }
 
-    /** Returns a single run, in which the view and the ordinary topic alternate once per round. */
+    /** Returns the session that compares a view with an ordinary topic. */
     private Session views() {
         return own(
                 "views",
                 Workload.braidOnly(
                         "view",
                         "three consumers read " + number(extent.partitions()) + " topics of five 100-byte records",
-                        1,
-                        concat(
-                                "views --members 3 --seconds 1",
-                                "--topics " + extent.partitions() + " --reps " + extent.rounds())));
+                        concat("views --members 3 --seconds 1", "--topics " + extent.partitions() + " --reps 1")));
     }
 
-    private Session series(String name, String title, String command, String kafkaOptions) {
+    private Session partitions() {
         return own(
-                name,
-                Workload.braidOnly(name, title, 1, concat(command, "--counts " + extent.braidPartitions())),
+                "partitions",
                 Workload.both(
-                                name,
-                                title,
-                                1,
-                                concat(command + kafkaOptions, "--counts " + extent.kafkaPartitions() + LIMIT))
-                        .on(List.of(Workload.KAFKA)));
+                        "partitions",
+                        "topics of 1,000 partitions, one record in each partition",
+                        concat("partitions --counts " + extent.kafkaPartitions(), LIMIT)));
     }
 
     /** Returns the OpenMessaging benchmark's 1m-topic-1kb workload: many single-partition topics with 1 KB records. */
     private Session topics() {
         String title = "topics of one partition, 1 KB records (OpenMessaging benchmark, 1m-topic-1kb)";
-        return series("topics", title, "partitions --per-topic 1", " --no-restarts");
+        String command = "partitions --per-topic 1 --counts";
+        return own(
+                "topics",
+                Workload.braidOnly("topics", title, concat(command, extent.braidPartitions())),
+                Workload.both("topics", title, concat(command, extent.kafkaPartitions() + LIMIT + " --no-restarts"))
+                        .on(List.of(Workload.KAFKA)));
     }
 
     private Session failover() {
-        String timing = " --before " + Math.max(3, 2 * extent.warmUpSeconds() + extent.seconds()) + " --after "
-                + Math.max(12, 4 * extent.seconds());
+        String timing = " --before " + 4 * extent.warmUpSeconds() + " --after " + Math.max(20, extent.seconds());
         List<Workload> all = new ArrayList<>();
         all.add(Workload.both(
                 "failover",
-                "48 loaded partitions",
-                extent.fewerRounds(),
+                "kill -9 of one of three nodes, 48 loaded partitions",
                 concat("partitions --nodes 3 --counts 0", timing)));
         all.add(Workload.both(
                 "failover-beside-" + extent.failoverPartitions(),
                 "48 loaded, " + number(extent.failoverPartitions()) + " idle",
-                1,
                 concat("partitions --nodes 3 --counts " + extent.failoverPartitions(), timing)));
         all.add(Workload.braidOnly(
                 "failover-beside-" + extent.partitions(),
                 "48 loaded, " + number(extent.partitions()) + " idle",
-                1,
                 concat("partitions --nodes 3 --counts " + extent.partitions(), timing)));
         return own("failover", all.toArray(new Workload[0]));
     }
 
     private static Session own(String name, Workload... workloads) {
-        return new Session(name, 0, false, Map.of(), List.of(), List.of(workloads));
+        return new Session(name, 0, false, KAFKA_SETTINGS, List.of(), List.of(workloads));
     }
 
     private Workload produce(String name, int batchKb, int replicas, String client) {
@@ -256,7 +255,6 @@ final class Workloads {
                 name + suffix(client),
                 "produce, 1 KB records, 16 partitions, acks=all, " + batchKb + " KB batches"
                         + (replicas > 1 ? ", three replicas" : ""),
-                extent.fewerRounds(),
                 concat(
                         "produce --batch " + batchKb * 1024 + " --partitions 16 --replicas " + replicas + " --client "
                                 + client,
@@ -267,7 +265,6 @@ final class Workloads {
         return Workload.both(
                 "consume" + suffix(client),
                 "consume, 1 KB records, 16 partitions, page cache warm",
-                extent.fewerRounds(),
                 concat("consume --partitions 16 --gb " + extent.gb() + " --client " + client, ""));
     }
 
@@ -275,7 +272,6 @@ final class Workloads {
         return Workload.both(
                 "end-to-end" + suffix(client),
                 "end to end, 1 KB records, 16 partitions, " + number(extent.rate() / 10) + "/s",
-                extent.fewerRounds(),
                 concat("end-to-end --partitions 16 --rate " + extent.rate() / 10 + " --client " + client, times()));
     }
 
@@ -284,24 +280,22 @@ final class Workloads {
      * records per second) with the given partition count. The benchmark's own 1,000-partition workload needs 100
      * producers and 250,000 records per second.
      */
-    private Workload messaging(int partitions, int rounds, int warmUpSeconds) {
+    private Workload messaging(int partitions) {
         return Workload.both(
                 "messaging-" + partitions,
                 "OpenMessaging benchmark, one topic of " + number(partitions) + " partitions, 1 KB, "
                         + number(extent.rate()) + "/s",
-                rounds,
                 concat(
                         "end-to-end --partitions " + partitions + " --rate " + extent.rate(),
-                        "--seconds " + extent.seconds() + " --warm-up " + warmUpSeconds));
+                        "--seconds " + extent.seconds() + " --warm-up " + 7 * extent.warmUpSeconds()));
     }
 
     private void transactions(List<Workload> all) {
 
-        all.add(Workload.both(
+        all.add(steady(Workload.both(
                 "transactions-small",
                 "sequential transactions of 10 records in 3 partitions",
-                extent.fewerRounds(),
-                concat("transactions ends --records 10 --partitions 3", times())));
+                concat("transactions ends --records 10 --partitions 3", times()))));
 
         for (int everyMs : new int[] {0, 100}) {
             all.add(steady(Workload.both(
@@ -309,7 +303,6 @@ final class Workloads {
                     everyMs == 0
                             ? "the same producer without transactions"
                             : "produce, 1 KB records, 16 partitions, a commit every " + everyMs + " ms",
-                    extent.fewerRounds(),
                     concat("transactions steady --commit-every " + everyMs, times()))));
         }
     }
@@ -319,12 +312,10 @@ final class Workloads {
         all.add(Workload.both(
                 "transactions-ids",
                 number(wide * 10) + " idle transactional ids",
-                1,
                 words("transactions ids --ids " + wide * 10).toArray(new String[0])));
         all.add(Workload.both(
                 "transactions-wide",
                 "transactions of one record in each of " + number(wide) + " partitions, until all markers are written",
-                1,
                 concat("transactions ends --await-end --records " + wide + " --partitions " + wide, times())));
     }
 
@@ -347,7 +338,7 @@ final class Workloads {
     }
 
     private Workload spreadOnBoth(int partitions, String client) {
-        return Workload.both(spreadName(partitions, client), spreadTitle(partitions), 1, spread(partitions, client));
+        return Workload.both(spreadName(partitions, client), spreadTitle(partitions), spread(partitions, client));
     }
 
     private Workload spreadOverMany(int partitions, String client) {

@@ -133,9 +133,13 @@ public final class DevicesCommand extends PerfCommand {
         devices.send(halfWarmUp, connections);
 
         log("measuring");
+        long faultsBefore = ProcessStats.pageFaults(cluster.pids());
         UsageWindow window = UsageWindow.start(cluster.pids());
         LatencyRecorder latencies = devices.send((long) connections * seconds, connections);
         UsageWindow.Usage usage = window.stop();
+        if (!cluster.pids().isEmpty()) {
+            line.put("pageFaultsPerS", (ProcessStats.pageFaults(cluster.pids()) - faultsBefore) / usage.seconds());
+        }
         long records = latencies.count();
         line.putRate(records, usage.seconds());
         latencies.putInto(line, "");

@@ -6,6 +6,7 @@ import io.braid.perf.plot.Plot.Line;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -22,7 +23,7 @@ final class FleetPlots {
 
     FleetPlots(List<Map<String, Object>> lines) {
         this.lines = lines.stream()
-                .filter(line -> "fleet".equals(line.get("workload")) && !line.containsKey("stopped"))
+                .filter(line -> "fleet".equals(line.get("workload")))
                 .toList();
     }
 
@@ -32,6 +33,7 @@ final class FleetPlots {
         Predicate<Object> writes =
                 scenario -> !List.of("idle", "restart", "verify").contains(scenario);
         return Stream.of(
+                        scaling(),
                         plot("heap", "Heap after a full collection", "MB", series("heapAfterGcBytes", 1e-6, writes)),
                         plot("cpu", "Broker CPU per record", "microseconds", series("cpuMicrosPerRecord", 1, any)),
                         plot("p99", "Worst 10-second p99 of produce latency", "ms", series("worstP99Ms", 1, any)),
@@ -52,6 +54,33 @@ final class FleetPlots {
                 .toList();
     }
 
+    /** Returns the README's chart, which has one line per broker, and names any failure in the legend. */
+    private Plot scaling() {
+        return plot(
+                "scaling",
+                "Heap of one node with writes to random partitions",
+                "heap after GC, MB",
+                series("heapAfterGcBytes", 1e-6, "append"::equals)
+                        .filter(one -> one.name().endsWith(": append"))
+                        .map(one -> one.name().startsWith("Kafka")
+                                ? new Plot.Series("Apache Kafka" + failure("kafka"), 1, one.line(), one.points())
+                                : new Plot.Series("Braid" + failure("braid"), 0, one.line(), one.points())));
+    }
+
+    private String failure(String broker) {
+        return lines.stream()
+                .filter(line -> broker.equals(line.get("broker"))
+                        && line.containsKey("stopped")
+                        && "partitions".equals(line.get("filledBy")))
+                .map(line -> String.format(
+                        Locale.ROOT,
+                        " (did not reach %,d: %s)",
+                        ((Number) line.get("partitions")).longValue(),
+                        line.get("stopped").toString().split(":", 2)[0]))
+                .findFirst()
+                .orElse("");
+    }
+
     private static Plot plot(String name, String title, String unit, Stream<Plot.Series> series) {
         return new Plot(name, title, new Axis("partitions", true), new Axis(unit, true), series.toList());
     }
@@ -64,6 +93,7 @@ final class FleetPlots {
         for (Map<String, Object> line : lines) {
             boolean kafka = "kafka".equals(line.get("broker"));
             if (scenarios.test(line.get("scenario"))
+                    && !line.containsKey("stopped")
                     && !(live && kafka)
                     && line.get(field) instanceof Number value
                     && value.doubleValue() > 0) {

@@ -67,6 +67,21 @@ public final class ProcessStats {
                 .sum();
     }
 
+    /** Returns the minor and major page faults of the processes since their start. */
+    public static long pageFaults(List<Long> pids) throws IOException {
+        long faults = 0;
+        for (long pid : pids) {
+            String[] fields = fieldsAfterName(
+                    Files.readString(Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1));
+            faults += Long.parseLong(fields[7]) + Long.parseLong(fields[9]);
+        }
+        return faults;
+    }
+
+    private static String[] fieldsAfterName(String stat) {
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    }
+
     /** Returns the CPU seconds of the live JIT compiler threads of the JVMs. */
     public static double jitCpuSeconds(List<Long> pids) throws IOException {
         return threadCpuSeconds(pids, " CompilerThre");
@@ -90,7 +105,7 @@ public final class ProcessStats {
             if (!stat.contains(suffix + ")")) {
                 return 0;
             }
-            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+            String[] fields = fieldsAfterName(stat);
             return Long.parseLong(fields[11]) + Long.parseLong(fields[12]); // User and system time.
         } catch (IOException e) {
             return 0; // The thread has exited.

@@ -19,6 +19,8 @@ import java.util.TreeMap;
 /** Builds the charts of a report, omitting those without data. Pure. */
 final class Charts {
     private static final Axis PARTITIONS = new Axis("partitions", true);
+    private static final List<String> CPU_CASES =
+            List.of("replay-consume", "replay-128k", "replay-lz4", "replay-zstd", "produce-16k", "tls-produce-128k");
     private static final Map<String, String> PERCENTILES = new LinkedHashMap<>();
 
     static {
@@ -60,7 +62,7 @@ final class Charts {
                                 new Shown("heapAfterGcBytes", ": heap after GC", 1e-6, Line.DASHED)))));
         plots.add(new Plot(
                 "restart",
-                "Time from process start until 200 random partitions accept writes",
+                "Restart until kafka-clients has written to 200 random partitions",
                 PARTITIONS,
                 new Axis("s", true),
                 overPartitions(
@@ -75,14 +77,8 @@ final class Charts {
 
     List<BarPlot> bars() {
         List<BarPlot> plots = new ArrayList<>();
-        List<String> cases = results.stream()
-                .filter(result -> result.workload().equals("end-to-end"))
-                .map(Result::caseName)
-                .distinct()
-                .toList();
-        for (String name : cases) {
-            latency(name).ifPresent(plots::add);
-        }
+        cpu().ifPresent(plots::add);
+        latency("end-to-end").ifPresent(plots::add);
         failover().ifPresent(plots::add);
         return plots;
     }
@@ -106,6 +102,7 @@ final class Charts {
                 Map<Double, List<Double>> byCount = new TreeMap<>();
                 results.stream()
                         .filter(result -> result.workload().equals(workload) && side.is(result))
+                        .filter(result -> !result.text("case").equals("topics"))
                         .filter(result -> result.client().equals(one.client())
                                 && result.text("stopped").isEmpty())
                         .filter(result -> result.number(one.field()).orElse(0) > 0)
@@ -123,9 +120,32 @@ final class Charts {
         return series;
     }
 
+    private Optional<BarPlot> cpu() {
+        List<Comparison> shown = Comparison.of(results, Side.BRAID::is, Side.KAFKA::is).stream()
+                .filter(one ->
+                        CPU_CASES.contains(one.name()) && one.metric().field().equals("cpuSecondsPerGb"))
+                .filter(one -> one.ratio().isPresent())
+                .toList();
+        List<Double> braid =
+                shown.stream().map(one -> one.ours().orElseThrow().median()).toList();
+        List<Double> kafka =
+                shown.stream().map(one -> one.theirs().orElseThrow().median()).toList();
+        return shown.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new BarPlot(
+                        "cpu",
+                        "Broker CPU per GB on one node (lower is better)",
+                        shown.stream().map(Comparison::name).toList(),
+                        "s/GB",
+                        false,
+                        List.of(
+                                new BarPlot.Series(Side.BRAID.title(), braid),
+                                new BarPlot.Series(Side.KAFKA.title(), kafka))));
+    }
+
     private Optional<BarPlot> latency(String caseName) {
         List<Result> lines =
-                results.stream().filter(r -> r.caseName().equals(caseName)).toList();
+                results.stream().filter(r -> r.text("case").equals(caseName)).toList();
         List<BarPlot.Series> series = new ArrayList<>();
         for (Side side : Side.values()) {
             for (String client : List.of("kafka", "braid")) {

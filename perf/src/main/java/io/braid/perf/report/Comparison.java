@@ -3,7 +3,6 @@ package io.braid.perf.report;
 import io.braid.perf.measure.Sample;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
@@ -13,13 +12,13 @@ import java.util.stream.Collectors;
  * One metric of one benchmark case, for the candidate (such as Braid) and the baseline (such as Apache Kafka).
  * Immutable.
  *
- * @param title the title of the case
+ * @param name the name of the case
  * @param ours the candidate's sample, if measured
  * @param theirs the baseline's sample, if measured
  * @param roundRatios the ratio within each round that measured both
  */
 record Comparison(
-        String title, ReportedMetric metric, Optional<Sample> ours, Optional<Sample> theirs, List<Double> roundRatios) {
+        String name, ReportedMetric metric, Optional<Sample> ours, Optional<Sample> theirs, List<Double> roundRatios) {
 
     /** The candidate's result relative to the baseline. */
     enum Verdict {
@@ -41,17 +40,17 @@ record Comparison(
     static List<Comparison> of(List<Result> results, Predicate<Result> ours, Predicate<Result> theirs) {
         List<Comparison> all = new ArrayList<>();
         results.stream()
-                .filter(Comparison::isMeasurement)
+                .filter(Result::isMeasurement)
                 .map(Result::caseName)
                 .distinct()
                 .forEach(name -> {
                     List<Result> lines = results.stream()
                             .filter(r -> r.caseName().equals(name))
-                            .filter(Comparison::isMeasurement)
+                            .filter(Result::isMeasurement)
                             .toList();
                     for (ReportedMetric metric : ReportedMetric.of(lines.get(0).workload())) {
                         Comparison one = new Comparison(
-                                "`" + name + "`: " + lines.get(0).title(),
+                                name,
                                 metric,
                                 sample(lines, ours, metric),
                                 sample(lines, theirs, metric),
@@ -64,10 +63,6 @@ record Comparison(
         return all;
     }
 
-    private static boolean isMeasurement(Result result) {
-        return !ReportedMetric.of(result.workload()).isEmpty();
-    }
-
     private static List<Double> roundRatios(
             List<Result> lines, Predicate<Result> ours, Predicate<Result> theirs, ReportedMetric metric) {
         List<Double> ratios = new ArrayList<>();
@@ -78,7 +73,7 @@ record Comparison(
         return ratios;
     }
 
-    private static Optional<Sample> sample(List<Result> lines, Predicate<Result> which, ReportedMetric metric) {
+    static Optional<Sample> sample(List<Result> lines, Predicate<Result> which, ReportedMetric metric) {
         return Sample.of(lines.stream()
                 .filter(which)
                 .map(metric::valueIn)
@@ -126,16 +121,7 @@ record Comparison(
                 : roundRatios.stream().filter(this::isBetter).count() + " of " + roundRatios.size();
     }
 
-    /** Formats the ratio and, for several rounds, its range. */
-    String ratioRangeText() {
-        return ratioText()
-                + Sample.of(roundRatios)
-                        .filter(rounds -> rounds.count() > 1)
-                        .map(rounds -> String.format(Locale.ROOT, " (%.2f-%.2f)", rounds.min(), rounds.max()))
-                        .orElse("");
-    }
-
     String ratioText() {
-        return ratio().isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", ratio().getAsDouble());
+        return ratio().isEmpty() ? "" : Sample.number(ratio().getAsDouble());
     }
 }

@@ -29,7 +29,7 @@ final class Markdown {
 
     Markdown code(List<String> lines) {
         lines.forEach(one -> line("    " + one));
-        return line("");
+        return lines.isEmpty() ? this : line("");
     }
 
     private void row(List<String> cells, int width) {

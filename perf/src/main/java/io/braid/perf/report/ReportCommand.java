@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -43,35 +45,29 @@ public final class ReportCommand extends PerfCommand {
         for (Path file : files) {
             results.addAll(Result.read(file));
         }
-        if (!Report.hasFigures(results)) {
+        if (results.stream().noneMatch(Result::isMeasurement)) {
             err().println("report: no measurements in " + names(files));
             return 1;
         }
         Files.createDirectories(out);
-        List<String> pictures = new ArrayList<>();
+        Map<String, String> pictures = new LinkedHashMap<>();
         Charts drawn = new Charts(results);
         for (Plot plot : drawn.lines()) {
             PlotFiles.write(plot, out);
-            pictures.add(plot.name());
+            pictures.put(plot.name(), plot.title());
         }
         for (BarPlot plot : drawn.bars()) {
             PlotFiles.write(plot, out);
-            pictures.add(plot.name());
+            pictures.put(plot.name(), plot.title());
         }
-        write(out.resolve("README.md"), results, pictures, "");
+        Files.writeString(out.resolve("README.md"), new Report(results, pictures, "").text());
         if (page.isPresent()) {
             Path from = page.get().toAbsolutePath().getParent();
             String link = from.relativize(out.toAbsolutePath()).toString().replace('\\', '/') + "/";
-            write(page.get(), results, pictures, link);
+            Files.writeString(page.get(), new Report(results, pictures, link).text());
         }
         out().println(out.resolve("README.md"));
         return 0;
-    }
-
-    private void write(Path file, List<Result> results, List<String> pictures, String link) throws IOException {
-        String created = "Measured with `perf/compare.sh` (see docs/internals/measuring.md) and rendered by `bin/braid"
-                + " perf report` from " + names(files) + ".";
-        Files.writeString(file, new Report(results, pictures, link, created).text());
     }
 
     private static String names(List<Path> files) {

@@ -25,11 +25,14 @@ record ReportedMetric(String field, String title, double scale, Better better) {
     private static final ReportedMetric MB_PER_S = higher("mbPerS", "MB/s");
     private static final ReportedMetric CPU_PER_GB = lower("cpuSecondsPerGb", "broker CPU, s/GB");
     private static final ReportedMetric CLIENT_CPU_PER_GB = lower("clientCpuSecondsPerGb", "client CPU, s/GB");
-    private static final ReportedMetric CPU_PER_RECORD = lower("cpuMicrosPerRecord", "broker CPU, us/record");
+    private static final ReportedMetric CPU_PER_RECORD = lower("cpuMicrosPerRecord", "broker CPU, µs/record");
     private static final ReportedMetric P50 = lower("p50Ms", "p50, ms");
     private static final ReportedMetric P99 = lower("p99Ms", "p99, ms");
     private static final ReportedMetric P999 = lower("p999Ms", "p99.9, ms");
     private static final ReportedMetric P9999 = lower("p9999Ms", "p99.99, ms");
+
+    /** Describes the conditions of a round, and is not compared. */
+    static final ReportedMetric OTHER_CPU = lower("otherCpuPercent", "other CPU, % of a core");
 
     private static final Map<String, List<ReportedMetric>> BY_WORKLOAD = Map.ofEntries(
             entry("produce", List.of(MB_PER_S, CPU_PER_GB, CLIENT_CPU_PER_GB, P50, P99)),
@@ -43,6 +46,7 @@ record ReportedMetric(String field, String title, double scale, Better better) {
                     List.of(
                             CPU_PER_RECORD,
                             scaled("memoryBytesPerConnection", "memory, KB/connection", 1e-3),
+                            lower("pageFaultsPerS", "page faults/s"),
                             P50,
                             P99)),
             entry("views", List.of(higher("recordsPerS", "records/s"), CPU_PER_RECORD)),
@@ -60,7 +64,7 @@ record ReportedMetric(String field, String title, double scale, Better better) {
                     List.of(
                             higher("joinsPerS", "groups formed/s"),
                             higher("heartbeatsPerS", "heartbeats/s"),
-                            lower("cpuMicrosPerHeartbeat", "broker CPU, us/heartbeat"),
+                            lower("cpuMicrosPerHeartbeat", "broker CPU, µs/heartbeat"),
                             P50,
                             P99,
                             lower("heapBytesPerGroup", "heap, bytes/group"))),
@@ -94,6 +98,19 @@ record ReportedMetric(String field, String title, double scale, Better better) {
             entry(
                     "transactions-ids",
                     List.of(higher("idsPerS", "ids initialized/s"), lower("heapBytesPerId", "heap, bytes/id"))),
+            entry(
+                    "partitions",
+                    List.of(
+                            scaled("heapAfterGcBytes", "heap after GC, MB", MB),
+                            lower("metadataMs", "Metadata request for all topics, ms"),
+                            lower("createdMs", "creation until 100 random partitions accept writes, ms"),
+                            scaled("rssBytes", "RSS, MB", MB),
+                            lower("fds", "file descriptors"),
+                            scaled("diskBytes", "disk, MB", MB),
+                            lower("killedReadyLineMs", "restart after kill -9 until the node is ready, ms"),
+                            lower(
+                                    "killedReadyMs",
+                                    "restart until kafka-clients has also written to 200 partitions, ms"))),
             entry("start", List.of(lower("readyMs", "startup time, ms"), scaled("rssBytes", "RSS when idle, MB", MB))),
             entry(
                     "failover",
@@ -102,27 +119,7 @@ record ReportedMetric(String field, String title, double scale, Better better) {
                             lower("lostGapMaxMs", "write pause, killed broker's partitions, max, ms"),
                             lower("otherGapMaxMs", "write pause, other partitions, max, ms"))));
 
-    /** The metrics of a partition series, in table order. */
-    static final List<ReportedMetric> OF_PARTITIONS = List.of(
-            lower("createMs", "create, ms"),
-            lower("createdMs", "create until 100 random partitions accept writes, ms"),
-            lower("metadataRecords", "metadata log entries"),
-            lower("fillMs", "one record to every partition, ms"),
-            higher("fillRecordsPerS", "one record to every partition, records/s"),
-            lower("metadataMs", "Metadata request for all topics, ms"),
-            scaled("metadataBytes", "Metadata response for all topics, MB", MB),
-            scaled("heapAfterGcBytes", "heap after GC, MB", MB),
-            scaled("rssBytes", "RSS, MB", MB),
-            lower("fds", "file descriptors"),
-            lower("maps", "memory maps"),
-            lower("files", "files"),
-            scaled("diskBytes", "disk, MB", MB),
-            lower("cleanStopMs", "clean stop, ms"),
-            lower("cleanReadyMs", "start after a clean stop until 200 random partitions accept writes, ms"),
-            lower("killedReadyMs", "start after kill -9 until 200 random partitions accept writes, ms"),
-            scaled("rssAfterStartBytes", "RSS after startup, MB", MB));
-
-    /** Returns the metrics of a workload, or an empty list if it is unknown. */
+    /** Returns the metrics of a workload, the most important first, or an empty list if it is unknown. */
     static List<ReportedMetric> of(String workload) {
         return BY_WORKLOAD.getOrDefault(workload, List.of());
     }

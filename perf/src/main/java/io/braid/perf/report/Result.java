@@ -1,11 +1,13 @@
 package io.braid.perf.report;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,10 @@ import java.util.OptionalDouble;
  * @param members the fields in order; values are String, Number, Boolean, List or null
  */
 record Result(Map<String, Object> members) {
+    /** A round that failed and was repeated appears after later rounds in the file. */
+    static final Comparator<Result> BY_ROUND =
+            Comparator.comparingDouble(line -> line.number("round").orElse(0));
+
     Result {
         members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
     }
@@ -47,9 +53,26 @@ record Result(Map<String, Object> members) {
         return text("workload");
     }
 
-    /** Returns the case name that {@code braid perf compare} assigned, or else the workload name. */
+    /** Returns the name for {@code compare --only}, followed by the partition count within a series. */
     String caseName() {
-        return members.get("case") == null ? workload() : text("case");
+        String name = members.get("case") == null ? workload() : text("case");
+        if (workload().equals("partitions")) {
+            return name + " (" + Sample.number(number("partitions").orElse(0)) + ")";
+        }
+        return client().equals("braid") ? name + "-own-client" : name;
+    }
+
+    /** Returns whether the line has the figures of a completed round. */
+    boolean isMeasurement() {
+        return !ReportedMetric.of(workload()).isEmpty()
+                && text("stopped").isEmpty()
+                && !List.of("latency", "ratio").contains(text("what"));
+    }
+
+    /** Names the broker, and in the view workload the source that it read. */
+    String subject() {
+        String server = Side.BRAID.is(this) ? "Braid" : Side.KAFKA.is(this) ? "Kafka" : broker();
+        return text("what").isEmpty() ? server : server + ", " + text("what");
     }
 
     /** Returns the display name of the case. */

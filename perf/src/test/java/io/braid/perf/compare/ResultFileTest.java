@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ResultFileTest {
-    private static final Workload PRODUCE = Workload.both("produce", "produce", 2, "produce");
+    private static final Workload PRODUCE = Workload.both("produce", "produce", "produce");
 
     @TempDir
     Path directory;
@@ -63,5 +63,16 @@ class ResultFileTest {
         assertThat(second.isDone(PRODUCE, "braid", 1)).isTrue();
         second.addDone(PRODUCE, "kafka", 1, List.of());
         assertThat(open().isDone(PRODUCE, "kafka", 1)).isTrue();
+    }
+
+    @Test
+    void anotherCommitConflictsWithTheExistingResults() throws IOException {
+        ResultLine machine = new ResultLine("machine").put("Braid", "commit a").put("cores", 2);
+        assertThat(open().conflict(machine)).isEmpty();
+        open().start(machine, "--seconds 30");
+
+        assertThat(open().conflict(machine)).isEmpty();
+        assertThat(open().conflict(machine.put("Braid", "commit b")))
+                .contains("Braid was 'commit a', but is now 'commit b'");
     }
 }

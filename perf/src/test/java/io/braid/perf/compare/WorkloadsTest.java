@@ -26,10 +26,10 @@ class WorkloadsTest {
 
     @Test
     void longerRoundsKeepTheWarmUp() {
-        assertThat(workloads(BenchmarkSize.FULL.withRounds(2, 30)))
+        assertThat(workloads(BenchmarkSize.FULL.withRounds(2, 60)))
                 .filteredOn(one -> one.name().equals("produce-128k"))
                 .flatExtracting(Workload::arguments)
-                .containsSequence("--seconds", "30", "--warm-up", "12");
+                .containsSequence("--seconds", "60", "--warm-up", "12");
     }
 
     private static List<Workload> workloads(BenchmarkSize extent) {
@@ -78,7 +78,18 @@ class WorkloadsTest {
                         .filter(one -> one.brokers().size() == 1)
                         .map(Workload::name)
                         .distinct())
-                .allMatch(
-                        name -> name.matches("view|partitions|topics|spread-1000+(-own-client)?|failover-beside-\\d+"));
+                .allMatch(name -> name.matches("view|topics|spread-1000+(-own-client)?|failover-beside-\\d+"));
+    }
+
+    @Test
+    void publishedWorkloadsRunThreeRoundsOfThirtySecondsOnBothBrokers() {
+        assertThat(BenchmarkSize.FULL.rounds()).isEqualTo(3);
+        assertThat(workloads(BenchmarkSize.FULL))
+                .filteredOn(one -> Workloads.PUBLISHED.contains(one.name()))
+                .hasSameSizeAs(Workloads.PUBLISHED)
+                .hasSizeLessThan(20) // The runner adds "start".
+                .allMatch(one -> one.brokers().containsAll(Workload.BOTH))
+                .filteredOn(one -> !one.name().equals("partitions")) // Times a fixed amount of work.
+                .allMatch(one -> one.command().matches(".* --(seconds|after) 30( .*)?"));
     }
 }

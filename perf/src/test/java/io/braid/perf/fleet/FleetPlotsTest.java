@@ -33,6 +33,20 @@ class FleetPlotsTest {
                         new Plot.Series("Kafka: append", 0, Line.DASHED, List.of(new Point(1_000, 40))));
     }
 
+    @Test
+    void scalingChartNamesWhereABrokerStopped() {
+        Map<String, Object> reached = line("kafka", 1_000, 40);
+        reached.put("heapAfterGcBytes", 200_000_000L);
+        Map<String, Object> stopped = line("kafka", 100_000, 99);
+        stopped.put("stopped", "too many open files: 20,000 descriptors were open");
+
+        assertThat(new FleetPlots(List.of(reached, stopped)).plots())
+                .filteredOn(plot -> plot.name().equals("scaling"))
+                .flatExtracting(Plot::series)
+                .extracting(Plot.Series::name)
+                .containsExactly("Apache Kafka (did not reach 100,000: too many open files)");
+    }
+
     private static Map<String, Object> line(String broker, long partitions, double cpuMicros) {
         return new HashMap<>(Map.of(
                 "workload",

@@ -60,7 +60,8 @@ class ComparisonTest {
     void ratiosArePairedByRound() {
         Comparison one =
                 compare("mbPerS", runs("braid", "mbPerS", 200, 90, 300, 200), runs("kafka", "mbPerS", 100, 100, 200));
-        assertThat(one.ratioRangeText()).isEqualTo("2.00 (0.90-2.00)");
+        assertThat(one.ratio()).hasValue(2);
+        assertThat(one.roundRatios()).containsExactlyInAnyOrder(2.0, 0.9, 1.5);
         assertThat(one.roundsText()).isEqualTo("2 of 3");
         assertThat(one.baselineWins()).isFalse();
     }

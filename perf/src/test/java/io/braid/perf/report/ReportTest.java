@@ -39,7 +39,7 @@ class ReportTest {
     @Test
     void chartsAreRenderedWithoutADisplay() throws IOException {
         assertThat(report(LINES.toString(), "--out", directory.toString())).isZero();
-        for (String name : List.of("throughput", "memory", "restart", "latency-end-to-end", "failover")) {
+        for (String name : List.of("cpu", "throughput", "memory", "restart", "latency-end-to-end", "failover")) {
             String svg = Files.readString(directory.resolve(name + ".svg"));
             assertThat(svg).startsWith("<?xml").contains("rgb(0,114,178)").contains("rgb(213,94,0)");
             BufferedImage png = ImageIO.read(directory.resolve(name + ".png").toFile());
@@ -76,5 +76,17 @@ class ReportTest {
         assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> Result.read(broken)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("raw.jsonl line 2");
+    }
+
+    @Test
+    void manualShowsTheStoredResults() throws IOException {
+        Path page = Files.createDirectory(directory.resolve("reference")).resolve("performance.md");
+        Path out = directory.resolve("performance/comparison");
+        assertThat(report(
+                        "../docs/performance/comparison/raw.jsonl", "--out", out.toString(), "--page", page.toString()))
+                .isZero();
+        assertThat(Files.readString(Path.of("../docs/reference/performance.md")))
+                .withFailMessage("docs/reference/performance.md is stale; run perf/publish.sh")
+                .isEqualTo(Files.readString(page));
     }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures the coordinator's heap per group and per member, by comparing the heap after garbage collection for groups
- * of one and of five members. Run with {@code -Dbraid.heap.groups=10000} to print the figures for docs/reference/measurements.md.
+ * of one and of five members. Run with {@code -Dbraid.heap.groups=10000} to print the figures.
  */
 class GroupHeapTest {
     private static final int GROUPS = Integer.getInteger("braid.heap.groups", 500);

@@ -1,14 +1,15 @@
-package io.braid.perf.compare;
+package io.braid.perf.measure;
 
-import io.braid.perf.measure.ProcessStats;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Waits until the machine is idle. Stateless; blocks. */
-final class IdleMachine {
+public final class IdleMachine {
     private static final long SAMPLE_MS = 1_500;
-    private static final double QUIET_PERCENT = 15;
+
+    /** The CPU usage of other processes, in percent of a core, at which the machine is busy. */
+    public static final double BUSY_PERCENT = 15;
 
     private IdleMachine() {}
 
@@ -18,7 +19,7 @@ final class IdleMachine {
      * @param nodes the processes whose CPU usage is ignored
      * @return the last measured usage, in percent of a core
      */
-    static double await(List<Long> nodes, Duration limit) throws InterruptedException {
+    public static double await(List<Long> nodes, Duration limit) throws InterruptedException {
         long deadlineNs = System.nanoTime() + limit.toNanos();
         while (true) {
             double machine = ProcessStats.machineCpuSeconds();
@@ -29,7 +30,7 @@ final class IdleMachine {
             double others = ProcessStats.machineCpuSeconds() - machine;
             others -= ProcessStats.cpuSeconds(nodes) - own;
             double percent = Math.max(0, 100 * others / seconds);
-            if (percent < QUIET_PERCENT || System.nanoTime() - deadlineNs >= 0) {
+            if (percent < BUSY_PERCENT || System.nanoTime() - deadlineNs >= 0) {
                 return percent;
             }
         }
