@@ -407,6 +407,35 @@
         </plugins>
       </build>
     </profile>
+    <!-- Adds source and Javadoc jars to the modules that set braid.internal to false. distribution/release.sh publishes these modules. -->
+    <profile>
+      <id>release</id>
+      <properties><braid.internal>true</braid.internal></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration><skipSource>${braid.internal}</skipSource></configuration>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${braid.internal}</skip>
+              <doclint>none</doclint>
+              <notimestamp>true</notimestamp>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <bottom>Braid ${project.version}</bottom>
+              <quiet>true</quiet>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Compares each client module with the API of every release. tests/api/baseline.sh writes the baselines. -->
     <profile>
       <id>released-api</id>

@@ -9,6 +9,10 @@
   <artifactId>braid-client-core</artifactId>
   <name>Braid :: client-core</name>
 
+  <properties>
+    <braid.internal>false</braid.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -9,6 +9,10 @@
   <artifactId>braid-client-producer</artifactId>
   <name>Braid :: client-producer</name>
 
+  <properties>
+    <braid.internal>false</braid.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-client-core</artifactId></dependency>

@@ -10,6 +10,10 @@
   <name>Braid :: containers</name>
   <description>BraidContainer for Testcontainers, and black-box tests of the image with injected faults and real clients</description>
 
+  <properties>
+    <braid.internal>false</braid.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>

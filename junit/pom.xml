@@ -11,6 +11,7 @@
   <description>A JUnit extension that runs a node in the test's JVM</description>
 
   <properties>
+    <braid.internal>false</braid.internal>
     <!-- The tests run without the node's JVM options, as the tests of other projects do. -->
     <argLine>-Xmx1g ${braid.test.jit}</argLine>
   </properties>

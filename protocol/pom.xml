@@ -9,6 +9,10 @@
   <artifactId>braid-protocol</artifactId>
   <name>Braid :: protocol</name>
 
+  <properties>
+    <braid.internal>false</braid.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
