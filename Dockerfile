@@ -14,7 +14,9 @@ RUN install -d -o braid -g braid /var/lib/kafka /var/lib/kafka/data /bitnami /bi
   && for script in /etc/kafka/docker/run /etc/confluent/docker/run /opt/bitnami/scripts/kafka/run.sh; do \
     install -d "${script%/*}" && ln -s /opt/braid/bin/entrypoint "$script" || exit 1; done
 
-COPY broker/target/dist /opt/braid
+# The directory that contains bin and lib. In an unpacked release, it is ".".
+ARG DIST=broker/target/dist
+COPY ${DIST} /opt/braid
 COPY deploy/docker/ready deploy/docker/entrypoint /opt/braid/bin/
 
 # Create the class data archive, which halves the startup time.

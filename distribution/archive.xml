@@ -14,12 +14,6 @@
   </dependencySets>
   <fileSets>
     <fileSet>
-      <directory>${braid.root}/bin</directory>
-      <outputDirectory>bin</outputDirectory>
-      <fileMode>0755</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-    <fileSet>
       <directory>${braid.root}/command-line/src/main/dist/conf</directory>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
@@ -31,17 +25,46 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <fileSet>
-      <directory>${braid.root}/docs</directory>
-      <outputDirectory>docs</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
+    <!-- The manual and the files that it uses keep their paths, so its commands work in a clone and in a release. -->
     <fileSet>
       <directory>${braid.root}</directory>
       <outputDirectory>.</outputDirectory>
-      <includes><include>README.md</include><include>CONTRIBUTING.md</include><include>LICENSE*</include><include>NOTICE*</include></includes>
+      <includes>
+        <include>README.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>SECURITY.md</include>
+        <include>LICENSE*</include>
+        <include>NOTICE*</include>
+        <include>docs/**</include>
+        <include>deploy/**</include>
+        <include>Dockerfile</include>
+        <include>.dockerignore</include>
+        <include>docker-compose*.yml</include>
+        <include>perf/kafka/pom.xml</include>
+        <include>tests/dependency/**</include>
+        <include>tests/junit/**</include>
+        <include>tests/kafka-compose/**</include>
+      </includes>
+      <excludes>
+        <exclude>**/target/**</exclude>
+        <exclude>**/*.sh</exclude>
+        <exclude>deploy/docker/*</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- Scripts. -->
+    <fileSet>
+      <directory>${braid.root}</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>bin/*</include>
+        <include>deploy/**/*.sh</include>
+        <include>deploy/docker/*</include>
+        <include>perf/compare.sh</include>
+        <include>tests/cluster.sh</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>

@@ -22,7 +22,9 @@
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-command-line</artifactId></dependency>
-    <!-- Bundled in the console. Declared here only for the license list; the provided scope keeps it out of lib. -->
+    <dependency><groupId>io.braid</groupId><artifactId>braid-perf</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.braid</groupId><artifactId>braid-chaos</artifactId><version>${project.version}</version></dependency>
+    <!-- Bundled in the console. Declared here only for the license list and the SBOM; the provided scope keeps it out of lib. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
@@ -78,4 +80,28 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <projectType>application</projectType>
+              <outputFormat>json</outputFormat>
+              <outputName>${archive.name}.cdx</outputName>
+              <outputDirectory>${braid.root}/distribution/target</outputDirectory>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+            </configuration>
+            <executions><execution><goals><goal>makeBom</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

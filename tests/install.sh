@@ -25,16 +25,12 @@ tar -xzf "$archive" -C "$work/opt"
 ln -s "$name" "$work/opt/braid"
 ln -s "$work/opt/braid/bin/braid" "$work/bin/braid"
 home=$work/opt/braid
-for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md THIRD-PARTY.txt; do
+for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md THIRD-PARTY.txt .dockerignore \
+  deploy/prometheus/alerts.yml deploy/grafana/dashboards/cluster.json; do
   [ -f "$home/$part" ] || fail "$part is missing"
 done
-python3 - "$home/docs" << 'PYTHON' || fail "the docs contain broken links"
-import pathlib, re, sys
-docs = pathlib.Path(sys.argv[1]).resolve()
-dead = [f"{page.relative_to(docs)}: {link}" for page in docs.rglob("*.md") for link in re.findall(r"\]\(([^)#\s]+)", page.read_text())
-        if "://" not in link and not (page.parent / link).exists()]
-sys.exit("\n".join(dead) or 0)
-PYTHON
+diff -rq "$root/deploy" "$home/deploy" || fail "the deployment files differ from the source tree"
+"$root/tests/install/manual_files.py" "$home" || fail "the archive lacks files that its manual uses"
 
 # check_libraries DIRECTORY: every jar on a manifest's class path must exist, and every library must have a known license.
 check_libraries() {
@@ -48,7 +44,8 @@ check_libraries() {
   if grep -i 'unknown license' "$1/THIRD-PARTY.txt"; then fail "a library has no known license"; fi
 }
 check_libraries "$home"
-if find "$home/lib" | grep -E '/(braid-(perf|chaos|simulation)|xchart|async-profiler)-'; then fail "the server archive contains tools"; fi
+if find "$home/lib" | grep /braid-simulation-; then fail "the server archive contains the simulator"; fi
+"$home/bin/braid" perf chaos --help > "$work/out" 2>&1 || fail "braid perf chaos does not run from $name"
 echo "ok: $name is complete, $(du -h "$archive" | cut -f1)"
 
 tools=braid-tools-${name#braid-}
@@ -102,8 +99,10 @@ start
 braid=$work/bin/braid
 "$braid" topics create kept --partitions 1 > /dev/null
 echo "before the upgrade" | "$braid" produce kept > /dev/null
+"$braid" perf produce --bootstrap "$BRAID_BOOTSTRAP" --partitions 1 --rate 100 --seconds 1 --warm-up 0 > "$work/perf" 2>&1 ||
+  { cat "$work/perf" >&2; fail "braid perf does not run from $name"; }
 stop
-echo "ok: the node runs unprivileged, notifies systemd and stops cleanly"
+echo "ok: the node runs unprivileged, notifies systemd, serves braid perf and stops cleanly"
 
 mv "$work/opt/$name" "$work/opt/$name-next" # Simulates the next release.
 ln -sfn "$name-next" "$work/opt/braid"

@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# Builds the distribution (requires Maven and JDK 17) and the Docker image. Environment variables:
+# Builds the Docker image from an unpacked release, or from a clone (requires Maven and JDK 17). Environment variables:
 #   BASE         the base image, with bash and Java 17 or newer (default: see the Dockerfile)
 #   BRAID_IMAGE  the image tag (default: braid:latest)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-bin/braid version > /dev/null
-docker build ${BASE:+--build-arg "BASE=$BASE"} --tag "${BRAID_IMAGE:-braid:latest}" .
+dist=.
+if [ -f pom.xml ]; then
+  bin/braid version > /dev/null # Builds the distribution.
+  dist=broker/target/dist
+fi
+docker build --build-arg "DIST=$dist" ${BASE:+--build-arg "BASE=$BASE"} --tag "${BRAID_IMAGE:-braid:latest}" .

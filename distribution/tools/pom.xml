@@ -9,7 +9,7 @@
   <artifactId>braid-distribution-tools</artifactId>
   <packaging>pom</packaging>
   <name>Braid :: distribution :: tools</name>
-  <description>The tools archive, ../target/braid-tools-VERSION.tar.gz: perf, chaos and simulation, plus the server that they run</description>
+  <description>The tools archive, ../target/braid-tools-VERSION.tar.gz: the server archive and the simulator</description>
 
   <properties>
     <braid.root>${project.basedir}/../..</braid.root>
@@ -17,8 +17,6 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-perf</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.braid</groupId><artifactId>braid-chaos</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-simulation</artifactId><version>${project.version}</version></dependency>
   </dependencies>
 </project>
