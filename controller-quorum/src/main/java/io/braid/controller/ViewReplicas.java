@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * Keeps views as available as their moved topics. A view's offsets are positions in shards, so it still needs the shards
  * that a topic has left. Once their pool is <em>vacant</em>, which means that no partition has its home there, their replicas can
  * change without affecting any topic: a pinned shard moves to the brokers of the new home, and a shared pool gets its replication factor. Pure.
+ *
+ * <p>A later reassignment reuses a vacant pinned shard, so repeated moves do not add partitions to the view.
  */
 final class ViewReplicas {
     private static final BinaryOperator<ShardImage> WIDER = BinaryOperator.maxBy(

@@ -163,7 +163,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     /**
      * Starts a snapshot without blocking. Another thread writes it; once it is on disk, a later call reports it to
-     * Ratis, which may then purge its log.
+     * Ratis, which may then purge its log. Ratis closes the member if the reported index decreases.
      */
     @Override
     public long takeSnapshot() {

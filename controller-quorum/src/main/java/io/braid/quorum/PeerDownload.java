@@ -9,7 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 
-/** One transfer of a snapshot from another broker, verified against the controller's referral. Pure. */
+/**
+ * One transfer of a snapshot from another broker, verified against the controller's referral. Pure.
+ *
+ * <p>The receiver trusts the peer for the contents, as a follower trusts its leader.
+ */
 final class PeerDownload {
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(10);
 

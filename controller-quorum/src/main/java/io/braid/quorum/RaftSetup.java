@@ -27,7 +27,19 @@ import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Configures Ratis. docs/internals/quorum.md explains each setting. */
+/**
+ * Configures Ratis. These defaults are kept deliberately:
+ *
+ * <ul>
+ *   <li>Pre-vote keeps an isolated controller from raising the term.
+ *   <li>The sleep deviation threshold makes a member wait for a leader after a pause.
+ *   <li>The request timeout stays short, because late responses still apply and {@link SilentVoters} handles silence.
+ *   <li>The heartbeat channel lets heartbeats bypass large entries.
+ *   <li>The write limits suffice, because brokers retry rejected commands.
+ *   <li>Unsafe and asynchronous flushes stay off, because either can acknowledge unflushed entries.
+ *   <li>No free space is required, so that a node starts on a full disk and an operator can delete topics.
+ * </ul>
+ */
 final class RaftSetup {
     /** Ratis keeps the open segment and its predecessor on the heap. A larger entry still fits into a segment. */
     private static final SizeInBytes SEGMENT =
@@ -35,6 +47,7 @@ final class RaftSetup {
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(RaftDirectory.GROUP_ID);
 
+    // An oversized entry makes the leader step down, so these exceed the 8 MiB limit of a command.
     static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf("16MB");
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("17MB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("32MB");
@@ -145,6 +158,7 @@ final class RaftSetup {
         Path directory = config.directory();
         RaftServerConfigKeys.setStorageDir(p, List.of(directory.toAbsolutePath().toFile()));
         RaftConfigKeys.Rpc.setType(p, config.networked() ? new RepeatingGrpc() : new LoopbackRpc());
+        // The default binds all interfaces.
         GrpcConfigKeys.Server.setHost(p, config.bindHost());
         GrpcConfigKeys.Server.setPort(p, config.self().port());
         GrpcConfigKeys.setMessageSizeMax(p, MESSAGE_LIMIT);
@@ -152,6 +166,7 @@ final class RaftSetup {
         RaftServerConfigKeys.setCloseThreshold(p, duration(NEVER));
         elections(p, config);
         log(p);
+        // Deduplication does not rely on this cache, which holds entire results.
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.ONE_SECOND);
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         // Ratis asks at every opportunity, and the state machine decides when to take a snapshot.
@@ -164,13 +179,16 @@ final class RaftSetup {
 
     private static void elections(RaftProperties p, QuorumConfig config) {
         boolean alone = config.voters().size() == 1;
+        // Timeouts below the default of 1.5 to 3 s flap under load. Only the first is short, for a fast start.
         RaftServerConfigKeys.Rpc.setTimeoutMin(p, duration(config.electionTimeoutMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, duration(config.electionTimeoutMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, duration(Duration.ofMillis(alone ? 20 : 200)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, duration(Duration.ofMillis(alone ? 40 : 500)));
         // After stepping down, a leader waits as long as the followers do before it starts an election.
+        // The default can leave a majority without a leader for 10 s.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 p, duration(alone ? NEVER : config.electionTimeoutMin()));
+        // A silent new voter blocks other membership changes for this long.
         RaftServerConfigKeys.setStagingTimeout(p, duration(Duration.ofSeconds(20)));
         // Allows growing from one voter to two, where the old voter alone is no longer a majority.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(p, true);
@@ -181,9 +199,11 @@ final class RaftSetup {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, ENTRY_LIMIT);
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SNAPSHOT_CHUNK);
+        // The default backs off to 5 s, and spins after 1,030 failures.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, APPEND_RETRIES);
         RaftServerConfigKeys.Log.setWriteBufferSize(p, WRITE_BUFFER);
         RaftServerConfigKeys.Log.setSegmentSizeMax(p, SEGMENT);
+        // The defaults waste space on small disks, and can cache 200 MiB.
         RaftServerConfigKeys.Log.setPreallocatedSize(p, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SEGMENT);

@@ -10,6 +10,9 @@ import java.util.Optional;
 /**
  * Moves the topics of one sequence of images into files, and merges those in the background. After a failed write, the
  * topics stay where they are until a retry succeeds. The caller serializes all calls except {@link #flushFailure}.
+ *
+ * <p>Files are written in a working directory that a start empties; a snapshot hard-links and fsyncs them. A deleted
+ * file stays readable, and keeps its disk space, until the garbage collector unmaps it.
  */
 final class TopicRewriter {
     private static final long FLUSH_RETRY_MS = 1_000;

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /**
  * Decides which objects the leader removes or rewrites next. A pure function.
  *
+ * <p>The catalog stores the time of each object's first dead batch, so that the erase deadline survives restarts.
+ *
  * @param usage may lack objects, which are then left alone
  */
 public record ArchivePlanner(Catalog catalog, Map<ObjectName, ObjectUsage> usage, RemoteSettings settings) {

@@ -20,6 +20,9 @@ import java.util.List;
  *
  * <p>This object also keeps the cleaner thread and the archive's jobs apart: whoever holds it may write a run, replace
  * segments or look for orphans. The shard thread holds it initially. Thread-safe.
+ *
+ * <p>Runs that a replica compacted before the archive existed are never mixed with the archive's: a partition uses
+ * whichever extend further, and a leader uploads its own first.
  */
 final class ArchiveRun implements RunTarget {
     private final Publisher publisher;

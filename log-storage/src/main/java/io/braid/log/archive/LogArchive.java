@@ -26,6 +26,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Schedules the work on a log's archive, one {@link ArchiveJob} at a time and in turns. The shard thread owns this object
  * and never waits for the store. A failed job changes nothing, and is repeated after a backoff.
+ *
+ * <p>During an outage, the leader keeps cutting and only probes the store.
+ *
+ * <p>A log keeps no checkpoint below the end of its archive. An older one would rarely help, because checkpoints share
+ * most of their state runs. One corrupt run therefore causes a replay of all objects.
  */
 public final class LogArchive {
     private static final Logger LOG = LoggerFactory.getLogger(LogArchive.class);

@@ -28,6 +28,8 @@ import java.util.stream.Collectors;
  * <p>A follower can lose an acknowledged catalog entry in a power cut, and an isolated leader does not see its ISR shrink.
  * Before a deletion, all replicas must therefore acknowledge another entry, at a time when the first one has reached their
  * disks. Used by one thread at a time, for one leader epoch.
+ *
+ * <p>While a pinned catalog is missing, all objects up to its epoch stay, because a partial restore can still use them.
  */
 public final class Sweeper {
     /** Finds the uploads that took effect after they had timed out. */

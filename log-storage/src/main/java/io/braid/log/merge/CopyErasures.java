@@ -21,6 +21,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Selects the copies whose {@link Original} has been compacted since their last pass. A copy is at most as large as the
  * range that its original has just rewritten, so following every pass at most doubles the work. Used for one scan, by one thread; blocks.
+ *
+ * <p>The progress is in memory, so a restart repeats one pass.
  */
 final class CopyErasures {
     private static final long CANCEL_CHECK_MS = 10;

@@ -29,6 +29,9 @@ import org.apache.kafka.common.utils.internals.LogContext;
 /**
  * Creates admin clients whose responses come from a memory pool. {@link Admin#create} allocates any size that a response
  * announces and has no setting against it, so this class assembles the same parts around another selector.
+ *
+ * <p>It calls a package-private factory, which an upgrade of kafka-clients may change. The pool does not cover the SASL
+ * exchange.
  */
 final class BoundedAdmin {
     private BoundedAdmin() {}

@@ -31,6 +31,8 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Compares the ACLs that a link copies with the local ones. An ACL is claimed before it is created and released after
  * it is removed, so the next round completes an interrupted sequence. Pure; used once.
+ *
+ * <p>ACLs that serve promoted topics are never removed.
  */
 final class AclChanges {
     private static final Map<String, String> CLAIMED = Map.of("copied", "true");

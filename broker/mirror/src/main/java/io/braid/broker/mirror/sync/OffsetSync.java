@@ -7,7 +7,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** Runs the rounds that copy a link's group offsets. Owned by the sync thread; blocks. */
+/**
+ * Runs the rounds that copy a link's group offsets. Owned by the sync thread; blocks.
+ *
+ * <p>Once a topic is stopping, coordinators accept only the promotion's last copy, which waits for offsets in open
+ * transactions at the source. If this cluster has offsets that the source lacks, that copy also waits 5 s for about
+ * every 30,000 of them.
+ */
 final class OffsetSync {
     /** With the pause, this waits about 10 s for coordinators to load and for leaders to be elected. */
     private static final int ATTEMPTS = 100;

@@ -33,7 +33,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 
-/** Compares source topics with the local metadata, and returns the commands that bring the copies in line. Pure. */
+/**
+ * Compares source topics with the local metadata, and returns the commands that bring the copies in line. Pure.
+ *
+ * <p>A copy has at least the source's replication factor, as far as the brokers allow, and keeps all records if the
+ * source's settings are unreadable. A copy of a Braid topic uses the same class of pool, so that the same views can
+ * cover it.
+ */
 public final class TopicDiscovery {
     private static final int DEFAULT_REPLICAS = 3;
     private static final String DELETED = CopyFault.DELETED.label();

@@ -11,7 +11,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The offsets of dead-lettered records, kept for a redrive, in the order in which they failed. Owned by the shard thread. */
+/**
+ * The offsets of dead-lettered records, kept for a redrive, in the order in which they failed. Owned by the shard thread.
+ *
+ * <p>The history stops growing while the node's queues use more than 35% of their budget.
+ */
 final class DeadLetterHistory extends Stored {
     /** The first offset, count, record size, lane and tenant of a range. */
     private static final int WIDTH = 5;

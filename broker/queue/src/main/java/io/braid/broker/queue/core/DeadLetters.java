@@ -21,6 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Writes each failed record to the dead-letter topic exactly once. The queue first commits an intent: the records, a producer id
  * and a sequence. Every leader then sends that same batch until the topic has it. Owned by the shard thread.
+ *
+ * <p>One batch is in flight, because duplicate detection is certain only for a producer's last batch. If the topic
+ * rejects a batch's size, an intent with half as many records replaces it. That intent keeps the producer id only if no
+ * earlier attempt can have succeeded.
  */
 final class DeadLetters extends Stored {
     private static final int MAX_BATCH_RECORDS = 500;

@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Prepares a queue's {@link RetentionCheck}s, and reports the unfinished records that are deleted or about to be. Owned by the shard thread. */
+/**
+ * Prepares a queue's {@link RetentionCheck}s, and reports the unfinished records that are deleted or about to be. Owned by the shard thread.
+ *
+ * <p>The log start offset reveals most deletions. In views and compacted topics, a check also looks up a bounded number
+ * of ranges in rotation. A trail or span counts its lost records when a rescan finds fewer than it stored.
+ */
 final class Losses {
     /** Includes the warning. */
     static final int HEAP_BYTES = 400;

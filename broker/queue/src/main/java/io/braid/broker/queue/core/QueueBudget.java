@@ -14,6 +14,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /**
  * Divides the memory of a node's queues among their owners. An owner's capacity is three quarters of the memory that the other owners
  * leave free, so some always remains for the next one. Thread-safe.
+ *
+ * <p>As an owner fills its capacity, read-ahead stops first, then large queues and unpacking, and then all growth. A
+ * few of its queues can still use a small reserve, so that finishing records frees memory.
  */
 public final class QueueBudget {
     /** The unfinished state that a queue with a slot of the reserve may have. */

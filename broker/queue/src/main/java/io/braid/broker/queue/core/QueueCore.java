@@ -39,6 +39,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The queues of one shard. Unlike the other coordinators, it changes its state first and writes the changed rows only when
  * a response depends on them, so an unordered delivery costs no write. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
+ *
+ * <p>Before a delivery, an ordered queue commits an empty record, which a deposed leader cannot do. Any queue does so
+ * after a load.
  */
 public final class QueueCore implements CoordinatorCore<QueueRecord, QueueRequest<?>> {
     /** The memory that one queue may use, in percent of the coordinators' budget. */

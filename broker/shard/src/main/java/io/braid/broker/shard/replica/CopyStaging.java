@@ -22,6 +22,9 @@ import org.apache.kafka.common.protocol.Errors;
  * Checks the changes of mirrored and moving partitions against a leader's log, and turns them into entries. A crash or a follower
  * can keep any prefix of the entries, so every prefix leaves a valid copy: the log start offset never passes the end,
  * and the time of completeness and the fault come after the batches. Owned by the shard thread.
+ *
+ * <p>A transaction counts as copied if it starts below the end of the partition's copies. If an unclean election loses
+ * the abort markers of a promotion, the next local batch writes them again.
  */
 public final class CopyStaging {
     /** A staged entry that moves an offset of a partition. A log start entry has no bytes. */
