@@ -136,7 +136,19 @@ class ChangeFeedTest {
     }
 
     private static Optional<SourceChanges> open(String bootstrap, String prefix) throws Exception {
-        return onLoop(() -> BraidChanges.open(connector(bootstrap), List.of(prefix)));
+        MirrorLink link = link(bootstrap, prefix);
+        return onLoop(() -> BraidChanges.open(connector(bootstrap), link));
+    }
+
+    private static MirrorLink link(String bootstrap, String prefix) {
+        String clusterId = cluster.admin()
+                .describeCluster()
+                .clusterId()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        MirrorSource source = new MirrorSource(bootstrap, SecretSettings.NONE, clusterId);
+        return MirrorLink.of(Uuid.randomUuid(), "test", source, List.of(prefix), 0);
     }
 
     /** Returns the changes up to the first poll that claims to be current. */
@@ -200,8 +212,7 @@ class ChangeFeedTest {
         commit("catalog.a", 1);
         commit("catalog.b.1", 1);
         cluster.awaitLatestMetadata();
-        MirrorSource source = new MirrorSource(cluster.gateway(1), SecretSettings.NONE, "source");
-        MirrorLink link = MirrorLink.of(Uuid.randomUuid(), "test", source, List.of("catalog."), 0);
+        MirrorLink link = link(cluster.gateway(1), "catalog.");
         try (BraidCatalog catalog = new BraidCatalog(
                 NodeRuntime.SYSTEM,
                 link,

@@ -8,19 +8,63 @@ import io.braid.image.SchemaReference;
 import io.braid.image.SchemaTable;
 import io.braid.image.StoredSchema;
 import io.braid.image.TopicScope;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StandbySchemasTest extends MirrorFixture {
     private final TestSchemaTable east = new TestSchemaTable(source);
     private final TestSchemaTable west = new TestSchemaTable(target);
+
+    @BeforeAll
+    static void startNodes(@TempDir Path data) throws Exception {
+        use(
+                TestNode.start(
+                        data.resolve("source"),
+                        "authorizer.class.name",
+                        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "allow.everyone.if.no.acl.found",
+                        "true"),
+                TestNode.start(data.resolve("target"), "mirror.promotion.quiet.ms", "0"));
+    }
+
+    @Test
+    void sourceThatDeniesItsFeedsFromTheStartBlocksAnUnforcedPromotion() throws Exception {
+        AclBinding deny = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "denied.secret", PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.ALL, AclPermissionType.DENY));
+        sourceAdmin.createAcls(List.of(deny)).all().get();
+        StoredSchema schema = east.register("denied.a-value", "denied");
+        createLink("denied");
+
+        long id = alter(AlterMirrorRequest.promote("denied", TopicScope.ALL, false))
+                .promotionId();
+
+        Waits.await("the promotion names the permission").until(() -> status("denied")
+                .activity()
+                .driver()
+                .filter(driver -> driver.waitingFor().getOrDefault(id, "").contains("DESCRIBE on the cluster"))
+                .isPresent());
+        assertThat(promote("denied", true)).anyMatch(line -> line.startsWith("schemas: not copied"));
+        assertThat(west.table().byGuid(schema.guid())).isEmpty();
+        sourceAdmin.deleteAcls(List.of(deny.toFilter())).all().get();
+    }
 
     @Test
     void promotedStandbyHasTheSubjectsOfItsTopicsWithTheirReferencesAndSettings() throws Exception {

@@ -129,14 +129,11 @@ final class Candidates {
 
     private void open(MirrorLink of, long nowMs) {
         requesting = true;
-        link.then(
-                feeds.open(connector, of.prefixes()),
-                late -> late.ifPresent(SourceChanges::close),
-                (found, failure) -> {
-                    if (succeeded(failure)) {
-                        onOpened(found, of, nowMs);
-                    }
-                });
+        link.then(feeds.open(connector, of), late -> late.ifPresent(SourceChanges::close), (found, failure) -> {
+            if (succeeded(failure)) {
+                onOpened(found, of, nowMs);
+            }
+        });
     }
 
     private void onOpened(Optional<SourceChanges> found, MirrorLink of, long nowMs) {

@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.source;
 
+import io.braid.image.MirrorLink;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,14 +28,10 @@ public interface SourceChanges extends AutoCloseable {
     interface Factory {
 
         /** Finds no feed, so that the fetcher polls all its partitions in turn. */
-        Factory NONE = (connector, prefixes) -> CompletableFuture.completedFuture(Optional.empty());
+        Factory NONE = (connector, link) -> CompletableFuture.completedFuture(Optional.empty());
 
-        /**
-         * Returns the source's feed, or empty if it has none. After a failure, the fetcher tries again.
-         *
-         * @param prefixes the link's prefixes; empty for all topics
-         */
-        CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, List<String> prefixes);
+        /** Returns the source's feed, or empty if it has none. After a failure, the fetcher tries again. */
+        CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, MirrorLink link);
     }
 
     /**

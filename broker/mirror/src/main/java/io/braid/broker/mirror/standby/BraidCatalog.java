@@ -30,12 +30,16 @@ import org.apache.kafka.common.errors.AuthorizationException;
 public final class BraidCatalog implements SourceCatalog {
     private static final long RECHECK_NS = TimeUnit.MINUTES.toNanos(5);
 
+    /** Shorter, because a promotion waits for the schemas. */
+    private static final long DENIED_RECHECK_NS = TimeUnit.SECONDS.toNanos(30);
+
     private final NodeRuntime runtime;
     private final MirrorLink link;
     private final SourceSettings settings;
     private final KafkaCatalog kafka;
     private Optional<Feeds> feeds;
-    private long checkedNs;
+    private long recheckAtNs;
+    private boolean deniesSchemas;
 
     private record Feeds(FeedSession session, TopicFeed topics, OffsetFeed offsets) {}
 
@@ -44,27 +48,28 @@ public final class BraidCatalog implements SourceCatalog {
         this.runtime = runtime;
         this.link = link;
         this.settings = settings;
-        this.checkedNs = runtime.nowNs();
         this.kafka = new KafkaCatalog(admin);
-        this.feeds = open();
+        open();
     }
 
-    private Optional<Feeds> open() {
-        return FeedSession.open(runtime, link, settings)
+    /** After a failure, the check stays due, so that no read succeeds while the permissions are unknown. */
+    private void open() {
+        deniesSchemas = false;
+        feeds = FeedSession.open(runtime, link, settings, () -> deniesSchemas = true)
                 .map(session -> new Feeds(session, new TopicFeed(session), new OffsetFeed(session, kafka)));
+        recheckAtNs = runtime.nowNs() + (deniesSchemas ? DENIED_RECHECK_NS : RECHECK_NS);
     }
 
     private <T> T read(Function<Feeds, T> byChange, Supplier<T> completely) {
-        if (feeds.isEmpty() && runtime.nowNs() - checkedNs >= RECHECK_NS) {
-            checkedNs = runtime.nowNs();
-            feeds = open();
+        if (feeds.isEmpty() && runtime.nowNs() - recheckAtNs >= 0) {
+            open();
         }
         try {
             return feeds.isPresent() ? byChange.apply(feeds.get()) : completely.get();
         } catch (SyncException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 close();
-                checkedNs = runtime.nowNs() - RECHECK_NS;
+                recheckAtNs = runtime.nowNs();
             }
             throw e;
         }
@@ -83,6 +88,11 @@ public final class BraidCatalog implements SourceCatalog {
     @Override
     public Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
         return feeds.flatMap(open -> open.topics().schemas(request));
+    }
+
+    @Override
+    public boolean deniesSchemas() {
+        return deniesSchemas;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.braid.broker.feed.ShardPartitionsRequest;
 import io.braid.broker.feed.ShardPartitionsResponse;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.image.MirrorLink;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -51,8 +52,9 @@ public final class BraidChanges implements SourceChanges {
      * Implements {@link SourceChanges.Factory}. The result is empty for Kafka, for an older Braid, and if the source
      * denies the link access to the feed.
      */
-    public static CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, List<String> prefixes) {
-        FeedBrokers brokers = new FeedBrokers(connector);
+    public static CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, MirrorLink link) {
+        List<String> prefixes = link.prefixes();
+        FeedBrokers brokers = new FeedBrokers(connector, link.source().clusterId());
         return brokers.offers(broker -> new ChangesRequest(FeedApis.PARTITION_CHANGES, broker, prefixes, Map.of()))
                 .whenComplete((offered, failure) -> {
                     if (failure != null || !offered) {

@@ -45,15 +45,24 @@ final class FeedBrokers implements AutoCloseable {
             FeedApis.addTo(SourceConnector.catalog().kafka(ApiKeys.METADATA)).build();
 
     private final SourceConnector connector;
+    private final String clusterId;
     private final Map<Integer, ReconnectingLink> links = new HashMap<>();
     private NavigableMap<Integer, InetSocketAddress> nodes = new TreeMap<>();
     private CompletableFuture<Boolean> refresh = CompletableFuture.completedFuture(false);
-    private String clusterId;
+    private boolean hasRegistry;
+    private boolean denied;
     private int nextSeed;
     private boolean closed;
 
-    FeedBrokers(SourceConnector connector) {
+    /** @param clusterId the id that the link stores for its source */
+    FeedBrokers(SourceConnector connector, String clusterId) {
         this.connector = connector;
+        this.clusterId = clusterId;
+    }
+
+    /** Returns whether {@link #offers} was denied by a source that has a schema registry. */
+    boolean deniesSchemas() {
+        return denied && hasRegistry;
     }
 
     /** Returns the ids of the nodes in the latest metadata response. */
@@ -72,6 +81,7 @@ final class FeedBrokers implements AutoCloseable {
             refresh = connect(seeds.get(Math.floorMod(nextSeed++, seeds.size())))
                     .thenApply(connection -> {
                         connection.close();
+                        hasRegistry = connection.supports(FeedApis.SCHEMAS);
                         return connection.supports(FeedApis.PARTITION_CHANGES);
                     });
         }
@@ -93,7 +103,7 @@ final class FeedBrokers implements AutoCloseable {
 
     private CompletableFuture<Boolean> isPermitted(IntFunction<FeedRequest> probe) {
         return sendToAny(probe, FeedResponse.class).thenApply(response -> {
-            boolean denied = response.error().exception() instanceof AuthorizationException;
+            denied = response.error().exception() instanceof AuthorizationException;
             if (denied) {
                 LOG.warn(
                         "event=mirror_feed_denied source={} error={} action=\"the link polls every topic instead, and copies no schemas; at the"
@@ -169,11 +179,10 @@ final class FeedBrokers implements AutoCloseable {
         if (closed) {
             throw new DisconnectException("the feed is closed");
         }
-        if (clusterId != null && !clusterId.equals(response.clusterId())) {
+        if (!clusterId.equals(response.clusterId())) {
             throw new InconsistentClusterIdException("an address of the source now leads to the cluster "
                     + response.clusterId() + " instead of " + clusterId + "; restore the address or alter the link");
         }
-        clusterId = response.clusterId();
         NavigableMap<Integer, InetSocketAddress> listed = new TreeMap<>();
         response.brokers().stream()
                 .limit(MAX_BROKERS)

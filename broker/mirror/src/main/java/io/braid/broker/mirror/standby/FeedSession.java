@@ -28,12 +28,17 @@ final class FeedSession implements AutoCloseable {
         this.group = group;
         this.connector = new SourceConnector(
                 runtime, link.name(), settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES));
-        this.brokers = new FeedBrokers(connector);
+        this.brokers = new FeedBrokers(connector, link.source().clusterId());
         this.prefixes = link.prefixes();
     }
 
-    /** Returns a session, or empty if the link cannot use the source's feeds. */
-    static Optional<FeedSession> open(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
+    /**
+     * Returns a session, or empty if the link cannot use the source's feeds.
+     *
+     * @param onSchemasDenied runs if a missing permission hides the source's schema registry
+     */
+    static Optional<FeedSession> open(
+            NodeRuntime runtime, MirrorLink link, SourceSettings settings, Runnable onSchemasDenied) {
         EventLoopGroup group = runtime.eventLoops("braid-mirror-feed-" + link.name(), 1);
         FeedSession session = null;
         boolean offered = false;
@@ -41,6 +46,9 @@ final class FeedSession implements AutoCloseable {
             FeedSession opened = new FeedSession(runtime, link, settings, group);
             session = opened;
             offered = opened.call("open the change feed", () -> opened.brokers.offers(opened::probe));
+            if (opened.brokers.deniesSchemas()) {
+                onSchemasDenied.run();
+            }
             return offered ? Optional.of(opened) : Optional.empty();
         } finally {
             if (session == null) {

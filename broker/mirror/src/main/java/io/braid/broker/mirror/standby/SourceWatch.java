@@ -37,7 +37,7 @@ public final class SourceWatch implements AutoCloseable {
 
     /** Returns a watch, or empty if the link cannot use the source's feeds. */
     public static Optional<SourceWatch> open(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
-        return FeedSession.open(runtime, link, settings).map(SourceWatch::new);
+        return FeedSession.open(runtime, link, settings, () -> {}).map(SourceWatch::new);
     }
 
     /**

@@ -35,6 +35,10 @@ final class SchemaSync {
     /** The interval of listings without a change, which follow new permissions and free memory. */
     private static final long RELIST_MS = 60_000;
 
+    private static final String DENIED =
+            "not copied, because the source denies its change feeds; at the source, grant the"
+                    + " link DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on its entire prefixes";
+
     /** The local state on which the outcome of a pass depends. */
     private record Inputs(SchemaTable table, MirrorLink link, List<String> subjects, boolean supported) {}
 
@@ -100,11 +104,16 @@ final class SchemaSync {
         void run(long knownStamp) {
             SchemaCopy after = SchemaCopy.position("", -1);
             SchemasResponse first = request(after, knownStamp, false).orElse(null);
-            if (first == null && inputs.table().bytesOf(inputs.link().schemaOwner()) > 0) {
-                notes.addGap(Kind.SCHEMA, "", "no longer copied, because the source denies its change feeds", "");
+            if (first == null) {
+                if (source.deniesSchemas()
+                        || inputs.table().bytesOf(inputs.link().schemaOwner()) > 0) {
+                    found.addGap(Kind.SCHEMA, "", DENIED, "");
+                }
+                notes = found;
                 listed = null;
+                return;
             }
-            if (first == null || first.stamp() == knownStamp) {
+            if (first.stamp() == knownStamp) {
                 return;
             }
             sourceNextId = first.nextId();

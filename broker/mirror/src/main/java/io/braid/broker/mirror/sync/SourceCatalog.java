@@ -85,6 +85,11 @@ public interface SourceCatalog extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns whether the source has a schema registry that the link may not read, as of the last {@link #topics}. */
+    default boolean deniesSchemas() {
+        return false;
+    }
+
     /** Returns whether the source omits the topics that the link may not describe, as if they were deleted. */
     default boolean hidesTopics() {
         return true;

@@ -37,10 +37,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** The metadata of a cluster with one broker and one link, and a source that tests edit directly. */
-final class LinkedCluster implements MetadataSource, SourceCatalog {
+public final class LinkedCluster implements MetadataSource, SourceCatalog {
     static final Uuid LINK = new Uuid(0x1234, 0x5678);
 
-    final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "broker-1", 9092);
+    public final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "broker-1", 9092);
     final LocalLink local = new LocalLink(LINK, this);
     final TopicSync topicSync;
     final Map<String, SourceTopic> topics = new TreeMap<>();
@@ -58,7 +58,7 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
     int commands;
     private long ids;
 
-    LinkedCluster(String... prefixes) {
+    public LinkedCluster(String... prefixes) {
         MirrorSource source = new MirrorSource("source:9092", SecretSettings.NONE, "source");
         change(new MirrorChange.CreateLink("east", source, List.of(prefixes), 0));
         try {
@@ -91,11 +91,11 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
         return new Uuid(77, ++ids);
     }
 
-    MirrorLink link() {
+    public MirrorLink link() {
         return local.in(image());
     }
 
-    TopicImage topic(String name) {
+    public TopicImage topic(String name) {
         return image().topic(name).orElseThrow();
     }
 
@@ -111,7 +111,7 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
         topics.put(name, new SourceTopic(name, id, partitions, Optional.of(new SourceTopic.Settings(own, inherited))));
     }
 
-    void put(String name, int partitions) {
+    public void put(String name, int partitions) {
         put(name, partitions, Map.of(), Map.of());
     }
 
@@ -120,18 +120,18 @@ final class LinkedCluster implements MetadataSource, SourceCatalog {
                 List.of(NewTopic.of(newId(), name, 1, 1, Map.of())), PoolPolicy.DEFAULT, false));
     }
 
-    void deleteLocal(String name) {
+    public void deleteLocal(String name) {
         controller.apply(new Command.DeleteTopics(List.of(Command.TopicRef.named(name))));
     }
 
     /** Runs a round for topics, and returns the notes. */
-    List<String> syncTopics() {
+    public List<String> syncTopics() {
         topicSync.run(this);
         return topicSync.notes().list().stream().map(SyncNote::text).toList();
     }
 
     /** Takes a topic to the state STOPPING, and returns the id of its promotion. */
-    long stop(String name) {
+    public long stop(String name) {
         long id = change(new MirrorChange.Promote(TopicScope.topic(name), false));
         change(new MirrorChange.AdvancePromotion(id, 0, Promotion.Phase.FENCING, List.of()));
         change(new MirrorChange.SetTopicStates(
