@@ -1,7 +1,6 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.gateway.Gateway;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
@@ -20,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -40,14 +40,21 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Connection ids start high to avoid the ids of real connections, which start at 1. */
     static final long FIRST_ID = 1L << 48;
 
-    private final Gateway gateway;
+    /** Passes a request to the gateway, for a specific broker or else the responsible one. */
+    private final BiConsumer<RequestContext, OptionalInt> gateway;
+
     private final AtomicLong ids;
     private final Executor threads;
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
 
     /** @param threads the executor that processes responses */
-    Client(Gateway gateway, AtomicLong ids, Executor threads, Request.Peer peer, Principal principal) {
+    Client(
+            BiConsumer<RequestContext, OptionalInt> gateway,
+            AtomicLong ids,
+            Executor threads,
+            Request.Peer peer,
+            Principal principal) {
         this.gateway = gateway;
         this.ids = ids;
         this.threads = threads;
@@ -145,11 +152,7 @@ public final class Client implements RequestSender, AutoCloseable {
                 new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, bytes, pending);
         connection.eventLoop().execute(() -> {
             try {
-                if (broker.isPresent()) {
-                    gateway.forward(context, broker.getAsInt());
-                } else {
-                    gateway.handle(context);
-                }
+                gateway.accept(context, broker);
             } catch (RuntimeException | StackOverflowError e) {
                 pending.future.completeExceptionally(e);
             }

@@ -14,11 +14,13 @@ import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.Principal;
+import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.SharedBudget;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.util.Collection;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -159,7 +161,7 @@ public final class HttpApi implements HttpService, AutoCloseable {
             this.slot = slot;
             this.pollSlot = pollSlots.lease(identity.principal());
             this.bytes = memory.lease(identity.principal(), forRegistry ? SMALL_REGISTRY_BYTES : SMALL_BYTES);
-            this.client = new Client(gateway, clientIds, threads, request.peer(), identity.principal());
+            this.client = new Client(HttpApi.this::send, clientIds, threads, request.peer(), identity.principal());
         }
 
         void start() {
@@ -268,6 +270,14 @@ public final class HttpApi implements HttpService, AutoCloseable {
                         source.accept(stream);
                     }),
                     slot::close);
+        }
+    }
+
+    private void send(RequestContext context, OptionalInt broker) {
+        if (broker.isPresent()) {
+            gateway.forward(context, broker.getAsInt());
+        } else {
+            gateway.handle(context);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -70,6 +71,15 @@ public final class HttpError extends RuntimeException {
 
     public static HttpError of(Errors error) {
         return of(error, "");
+    }
+
+    /** Returns the error with which a future failed, and rethrows any other failure. */
+    public static HttpError unwrap(Throwable failure) {
+        Throwable cause = Errors.maybeUnwrapException(failure);
+        if (cause instanceof HttpError error) {
+            return error;
+        }
+        throw new CompletionException(cause);
     }
 
     /** Creates an error for a malformed request. */

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -67,32 +68,36 @@ final class Acknowledger {
         }
         return Futures.all(round.stream().map(this::request).toList()).thenCompose(errors -> {
             for (int i = 0; i < round.size(); i++) {
-                onResult(round.get(i), errors.get(i));
+                List<Receipt> receipts = round.get(i);
+                errors.get(i).ifPresent(error -> onFailure(receipts, error));
             }
             return nextRound();
         });
     }
 
-    private void onResult(List<Receipt> receipts, ApiError error) {
-        boolean unlocked = error.is(Errors.INVALID_RECORD_STATE);
-        if (unlocked && receipts.size() > 1) {
+    private void onFailure(List<Receipt> receipts, HttpError error) {
+        if (error.code().equals(Errors.INVALID_RECORD_STATE.name()) && receipts.size() > 1) {
             // A leader applies all of a partition's acknowledgements or none, but one lost lock must not fail the
             // others.
             receipts.forEach(receipt -> unsent.add(List.of(receipt)));
-        } else if (error.isFailure()) {
-            String message = unlocked
-                    ? "the receipt no longer holds its record: the lock expired, the leader changed, or the receipt was already used"
-                            + (renews() ? "; or the group has share.renew.acknowledge.enable=false" : "")
-                    : error.message();
-            receipts.forEach(receipt -> failures.put(receipt, HttpError.of(error.error(), message)));
+        } else {
+            receipts.forEach(receipt -> failures.put(receipt, error));
         }
+    }
+
+    private Optional<HttpError> toHttpError(ApiError error) {
+        String message = error.is(Errors.INVALID_RECORD_STATE)
+                ? "the receipt no longer holds its record: the lock expired, the leader changed, or the receipt was already used"
+                        + (renews() ? "; or the group has share.renew.acknowledge.enable=false" : "")
+                : error.message();
+        return error.isFailure() ? Optional.of(HttpError.of(error.error(), message)) : Optional.empty();
     }
 
     private boolean renews() {
         return type == AcknowledgeType.RENEW.id;
     }
 
-    private CompletableFuture<ApiError> request(List<Receipt> receipts) {
+    private CompletableFuture<Optional<HttpError>> request(List<Receipt> receipts) {
         Receipt.Holder holder = receipts.get(0).holder();
         AcknowledgeTopic topic = new AcknowledgeTopic().setTopicId(holder.topicId());
         topic.partitions()
@@ -107,7 +112,9 @@ final class Acknowledger {
                 .setIsRenewAck(renews());
         request.topics().add(topic);
         return client.request(request, VERSION, ShareAcknowledgeResponseData.class)
-                .thenApply(Acknowledger::errorOf);
+                .thenApply(Acknowledger::errorOf)
+                .thenApply(this::toHttpError)
+                .exceptionally(failure -> Optional.of(HttpError.unwrap(failure)));
     }
 
     private AcknowledgementBatch batch(Receipt receipt) {

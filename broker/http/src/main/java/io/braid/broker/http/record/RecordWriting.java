@@ -159,6 +159,12 @@ final class RecordWriting {
                                 writers.release(writer); // the rejected write consumed no sequence numbers
                             }
                         }))
+                .exceptionally(failure -> {
+                    // The response must still list the earlier chunks, or the client's retry would duplicate them.
+                    Optional<HttpError> error = Optional.of(HttpError.unwrap(failure));
+                    chunk.forEach(one -> one.error = error);
+                    return null;
+                })
                 .thenCompose(done -> chunk.stream().allMatch(one -> one.offset >= 0)
                         ? writeFrom(nextIndex)
                         : CompletableFuture.completedFuture(null));

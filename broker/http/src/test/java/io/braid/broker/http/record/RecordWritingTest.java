@@ -1,0 +1,114 @@
+package io.braid.broker.http.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.http.Requests;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.FakeGateway;
+import io.braid.broker.http.api.HttpError;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Timeout(60)
+class RecordWritingTest {
+    private static final TopicImage TOPIC =
+            new TopicImage(new Uuid(1, 2), "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
+
+    /** Fills a batch, so that each record needs a separate request. */
+    private static final NewRecord LARGE = new NewRecord(OptionalInt.empty(), new SimpleRecord(new byte[400_000]));
+
+    /** The outcome for which the gateway closes the connection instead of responding. */
+    private static final Errors CLOSED = Errors.BROKER_NOT_AVAILABLE;
+
+    @AutoClose
+    private final FakeGateway gateway = new FakeGateway();
+
+    private final ProducerIdPool writers = new ProducerIdPool();
+
+    /** The producer id and sequence number of each batch. */
+    private final List<String> sent = new ArrayList<>();
+
+    private int producerIds;
+
+    @ParameterizedTest
+    @EnumSource(names = {"BROKER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER"})
+    void failureAfterTheFirstBatchListsTheWrittenRecords(Errors error) throws IOException {
+        Response response = write(3, Errors.NONE, error);
+
+        JsonNode records = Requests.bodyOf(response).get("records");
+        assertThat(response.status().code()).isEqualTo(503);
+        assertThat(records.get(0).has("offset")).isTrue();
+        assertThat(records.findValuesAsText("error")).containsExactly(error.name(), "OPERATION_NOT_ATTEMPTED");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BROKER_NOT_AVAILABLE", "REQUEST_TIMED_OUT"})
+    void producerIdIsRetiredAfterAnUnknownOutcome(Errors error) {
+        write(1, Errors.NONE);
+        assertThatThrownBy(() -> write(1, error)).hasCauseInstanceOf(HttpError.class);
+        write(1, Errors.NONE);
+
+        assertThat(sent).containsExactly("1:0", "1:1", "2:0");
+    }
+
+    @Test
+    void lackOfReplicasIsRetriedOnceWithTheSameSequence() {
+        assertThatThrownBy(() -> write(1, Errors.NOT_ENOUGH_REPLICAS, Errors.NOT_ENOUGH_REPLICAS))
+                .hasMessageContaining("partition 0 of t");
+
+        assertThat(sent).containsExactly("1:0", "1:0");
+    }
+
+    private Response write(int count, Errors... outcomes) {
+        Iterator<Errors> next = List.of(outcomes).iterator();
+        Client client = gateway.client(request -> request instanceof ProduceRequestData produce
+                ? respond(produce, next.next())
+                : new InitProducerIdResponseData().setProducerId(++producerIds));
+        return RecordWriting.of(
+                        client,
+                        writers,
+                        TOPIC,
+                        TopicTag.of(TOPIC, ClusterImage.EMPTY),
+                        Collections.nCopies(count, LARGE),
+                        OptionalLong.empty())
+                .write()
+                .join();
+    }
+
+    private ApiMessage respond(ProduceRequestData request, Errors error) {
+        var records = (MemoryRecords)
+                request.topicData().iterator().next().partitionData().get(0).records();
+        sent.add(records.firstBatch().producerId() + ":" + records.firstBatch().baseSequence());
+        var partition = new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code());
+        ProduceResponseData response = new ProduceResponseData();
+        response.responses()
+                .add(new ProduceResponseData.TopicProduceResponse().setPartitionResponses(List.of(partition)));
+        return error == CLOSED ? null : response;
+    }
+}
