@@ -26,8 +26,8 @@ public interface RespondingHandler<Q extends ApiMessage, R extends ApiMessage> e
     /**
      * Returns the response to {@code request}. Must not block. The future may complete on any thread, which then
      * encodes the response. If the future fails or this method throws, {@link #failure} builds the response:
-     * {@link Errors#REQUEST_TIMED_OUT} for a timeout, the matching error for a Kafka exception, and a server error
-     * otherwise.
+     * {@link Errors#REQUEST_TIMED_OUT} for a timeout or a full or stopped thread pool, the matching error for a Kafka
+     * exception, and a server error otherwise.
      */
     CompletableFuture<R> respond(Caller caller, short version, Q request);
 
@@ -90,7 +90,7 @@ public interface RespondingHandler<Q extends ApiMessage, R extends ApiMessage> e
     private static Errors errorOf(RequestContext context, Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof TimeoutException) {
+        if (cause instanceof TimeoutException || cause instanceof RejectedExecutionException) {
             return Errors.REQUEST_TIMED_OUT;
         }
         Errors error = Errors.forException(cause);
