@@ -14,10 +14,12 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +81,10 @@ public final class ClusterClient implements AutoCloseable {
     private final MetadataFollower follower;
     private final RouteLookups lookups;
     private final Random random = new Random();
+
+    /** The results of {@link #ask}. Closing fails them, because a stopping event loop discards their retries. */
+    private final Set<CompletableFuture<?>> pending = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private volatile boolean closed;
 
     private ClusterClient(ClientConfig config) {
@@ -228,13 +234,19 @@ public final class ClusterClient implements AutoCloseable {
         return ask(nowNs -> link(brokerId, nowNs).filter(BrokerLink::ready), about, question);
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // a CompletableFuture equals only itself
     <T> CompletableFuture<T> ask(
             LongFunction<Optional<BrokerLink>> whom,
             String about,
             Function<BrokerLink, CompletableFuture<T>> question) {
         CompletableFuture<T> result = new CompletableFuture<>();
         long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
-        if (!execute(() -> ask(whom, about, question, deadlineNs, result))) {
+        boolean accepted = execute(() -> {
+            pending.add(result);
+            result.whenComplete((response, failure) -> pending.remove(result));
+            ask(whom, about, question, deadlineNs, result);
+        });
+        if (!accepted) {
             result.completeExceptionally(new IllegalStateException("the client is closed"));
         }
         return result;
@@ -376,10 +388,13 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void close() {
         boolean first = execute(() -> {
+            closed = true;
             follower.close();
             lookups.close();
             links.close();
-            state.failAll(new IllegalStateException("the client is closed"));
+            IllegalStateException cause = new IllegalStateException("the client is closed");
+            state.failAll(cause);
+            List.copyOf(pending).forEach(result -> result.completeExceptionally(cause));
         });
         closed = true;
         if (first && ownsLoops) {
