@@ -1,6 +1,7 @@
 package io.braid.chaos;
 
 import io.braid.chaos.check.CheckReport;
+import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.fault.FaultLog;
 import io.braid.chaos.history.HistoryFile;
@@ -58,6 +59,7 @@ abstract class ScenarioRun {
             try {
                 execute();
                 recordExits();
+                recordInternalErrors();
             } finally {
                 closeCluster();
             }
@@ -138,6 +140,16 @@ abstract class ScenarioRun {
             awaitReady(node);
         }
         admin.awaitInSync(RECOVERY).ifPresent(faults::stuck);
+    }
+
+    private void recordInternalErrors() throws IOException {
+        if (nodes instanceof BraidMachines braid) {
+            for (int node = 1; node <= braid.size(); node++) {
+                for (String line : InternalErrors.in(braid.log(node))) {
+                    history.note(Op.Note.Kind.ERROR, "node " + node, line);
+                }
+            }
+        }
     }
 
     /** Records each unexpected node exit as an anomaly. */

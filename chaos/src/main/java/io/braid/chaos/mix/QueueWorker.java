@@ -13,6 +13,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.DisconnectException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
@@ -125,8 +127,20 @@ final class QueueWorker extends MixWorkload {
         history.add(new Op.Event(
                 receivedMs, name, "deliver", Map.of("group", group.name, "v", delivered, "actions", actions)));
         consumer.commitSync(COMMIT_TIMEOUT)
-                .forEach((partition, error) -> error.ifPresentOrElse(
-                        reason -> history.error(name, reason), () -> onConfirmed(partition, accepted)));
+                .forEach((partition, error) ->
+                        error.ifPresentOrElse(reason -> onUnconfirmed(reason), () -> onConfirmed(partition, accepted)));
+    }
+
+    /**
+     * Kafka's share consumer reports a disconnect or a request timeout as an UnknownServerException, because its
+     * DisconnectException has no error code. The run finds real internal errors in the nodes' logs.
+     */
+    private void onUnconfirmed(Exception reason) {
+        history.error(
+                name,
+                reason instanceof UnknownServerException
+                        ? new DisconnectException("an acknowledgment received no response")
+                        : reason);
     }
 
     private void onConfirmed(TopicIdPartition partition, List<ConsumerRecord<byte[], byte[]>> accepted) {
