@@ -31,9 +31,6 @@ public final class SchemaCheck {
     /** The work budget assumes this compression ratio, because the producer controls the real one. */
     private static final long ASSUMED_EXPANSION = 8;
 
-    private static final int LARGE_JSON_BYTES = 16 << 10;
-
-    /** The tree of a large JSON payload can need 20 MB, so the process builds one at a time per 512 MiB of heap. */
     private static final Semaphore LARGE_TREES =
             new Semaphore(Math.max(1, (int) (Runtime.getRuntime().maxMemory() >> 29)), true);
 
@@ -147,7 +144,7 @@ public final class SchemaCheck {
     }
 
     void validate(ParsedSchema schema, ByteBuffer payload, Optional<ByteBuffer> headerRest) throws SchemaException {
-        boolean large = payload.remaining() > LARGE_JSON_BYTES && schema.format() == SchemaFormat.JSON;
+        boolean large = payload.remaining() > SchemaValidator.LARGE_JSON_BYTES && schema.format() == SchemaFormat.JSON;
         if (large) {
             LARGE_TREES.acquireUninterruptibly();
         }

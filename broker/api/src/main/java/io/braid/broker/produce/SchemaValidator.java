@@ -23,7 +23,10 @@ public record SchemaValidator(
     public static final int MAX_LISTED_RECORDS = 100;
 
     /** The validation time after which the remaining batches of a request receive a retriable error. */
-    static final long MAX_REQUEST_MS = 5_000;
+    public static final long MAX_REQUEST_MS = 5_000;
+
+    /** The tree of a larger JSON payload can need 20 MB, so the process builds one at a time per 512 MiB of heap. */
+    public static final int LARGE_JSON_BYTES = 16 << 10;
 
     static final long MAX_CATCH_UP_MS = 2_000;
 

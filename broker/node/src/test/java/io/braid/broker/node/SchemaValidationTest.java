@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestHttpClient.Reply;
+import io.braid.broker.produce.SchemaCheck;
 import io.braid.broker.produce.SchemaValidator;
 import io.braid.broker.schema.SchemaLimits;
+import io.braid.protocol.runtime.NodeClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -52,11 +54,30 @@ class SchemaValidationTest extends MirrorFixture {
     private static TestHttpClient http;
     private static RawConnection connection;
     private static int telemetry;
+    private static volatile boolean slowValidation;
+
+    /** On demand, appears to have passed the time limit whenever a schema check reads it. */
+    private static final class ValidationClock implements NodeClock {
+        @Override
+        public long nowNs() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long wallMs() {
+            boolean late = slowValidation
+                    && StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getClassName().equals(SchemaCheck.class.getName())));
+            return System.currentTimeMillis() + (late ? SchemaValidator.MAX_REQUEST_MS + 1 : 0);
+        }
+    }
 
     @BeforeAll
     static void startNodes(@TempDir Path data) throws Exception {
         use(
                 TestNode.start(
+                        new ValidationClock(),
                         data.resolve("source"),
                         "listeners",
                         "PLAINTEXT://127.0.0.1:0,GATEWAY://127.0.0.1:0",
@@ -194,6 +215,41 @@ class SchemaValidationTest extends MirrorFixture {
                 .singleElement()
                 .asString()
                 .contains("steps");
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Payload validation of a request",
+            value = SchemaValidator.MAX_REQUEST_MS,
+            unit = "ms",
+            error = "`REQUEST_TIMED_OUT` for the remaining batches")
+    void slowValidationFailsWithARetriableError() throws Exception {
+        slowValidation = true;
+        try {
+            assertThat(produce("devices.payload", record(bytes(VALID))).errorCode())
+                    .isEqualTo(Errors.REQUEST_TIMED_OUT.code());
+        } finally {
+            slowValidation = false;
+        }
+        assertThat(produce("devices.payload", record(bytes(VALID))).errorCode()).isZero();
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.SHARED,
+            of = "JSON payload that is validated without waiting",
+            value = SchemaValidator.LARGE_JSON_BYTES,
+            unit = "bytes",
+            error = "larger ones take turns, one at a time per 512 MiB of heap")
+    void invalidLargePayloadsEndTheirTurns() throws Exception {
+        String padding = " ".repeat(SchemaValidator.LARGE_JSON_BYTES);
+
+        assertThat(rejected(produce("devices.payload", copies(50, bytes(padding + INVALID)))))
+                .hasSize(50);
+        assertThat(produce("devices.payload", copies(50, bytes(padding + VALID)))
+                        .errorCode())
+                .isZero();
     }
 
     @Test

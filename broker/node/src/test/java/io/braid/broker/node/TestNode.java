@@ -1,7 +1,9 @@
 package io.braid.broker.node;
 
 import io.braid.broker.BraidNode;
+import io.braid.broker.NodePlatform;
 import io.braid.broker.config.NodeConfig;
+import io.braid.protocol.runtime.NodeClock;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +29,20 @@ public final class TestNode implements AutoCloseable {
      */
     public static TestNode start(Path data, String... settings) throws Exception {
         return new TestNode(BraidNode.start(NodeConfig.parse(config(data, settings))));
+    }
+
+    /** Starts a single node with another clock. */
+    static TestNode start(NodeClock clock, Path data, String... settings) throws Exception {
+        NodePlatform real = NodePlatform.SYSTEM;
+        NodePlatform platform = new NodePlatform(
+                real.runtime().withClock(clock),
+                real.files(),
+                real.disk(),
+                real.bootId(),
+                real.stores(),
+                real.logSizes(),
+                real.raft());
+        return new TestNode(BraidNode.start(NodeConfig.parse(config(data, settings)), platform));
     }
 
     static Map<String, String> config(Path data, String... settings) {
