@@ -1,0 +1,110 @@
+package io.braid.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Follows each page of docs/tutorials against a live node. It saves each {@code java} block, runs
+ * each {@code sh} block in bash, and compares each {@code text} block with the last standard output. Only the addresses,
+ * the launcher and the class path differ from the page.
+ */
+class TutorialsTest {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
+    private static final Pattern CLASS_NAME = Pattern.compile("public class (\\w+)");
+    // Startup dominates these short JVMs.
+    private static final String JAVA = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+            + " -XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
+    private static TestNode node;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    static List<Path> pages() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("../docs/tutorials"))) {
+            return files.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void commandsPrintTheDocumentedOutput(Path page) throws Exception {
+        String text = Files.readString(page)
+                .replace("127.0.0.1:9092", node.bootstrap())
+                .replace("127.0.0.1:9644", node.adminAddress())
+                .replace("java -cp 'lib/*:broker/target/dist/lib/*'", JAVA)
+                .replace("bin/braid", JAVA + " " + Main.class.getName());
+        assertThat(text).contains("```text");
+        assertThat(BLOCK.matcher(text).replaceAll(""))
+                .as("code outside fenced blocks would not be tested")
+                .doesNotContain("\n    ", "```");
+
+        String output = "";
+        Matcher block = BLOCK.matcher(text);
+        while (block.find()) {
+            String content = block.group(2);
+            switch (block.group(1)) {
+                case "java" -> save(content);
+                case "sh" -> output = run(content);
+                case "text" -> assertThat(output.strip()).as("%s", page).isEqualTo(content.strip());
+                default -> throw new AssertionError("mark this block as java, sh or text: " + block.group());
+            }
+        }
+    }
+
+    private void save(String source) throws IOException {
+        String name =
+                CLASS_NAME.matcher(source).results().findFirst().orElseThrow().group(1);
+        Files.writeString(directory.resolve(name + ".java"), source);
+    }
+
+    private String run(String script) throws IOException, InterruptedException {
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        ProcessBuilder builder = new ProcessBuilder("bash", "-euo", "pipefail", "-c", script)
+                .directory(directory.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile());
+        // The developer's profiles and proxies must not redirect the commands.
+        Map<String, String> environment = builder.environment();
+        environment.keySet().retainAll(List.of("PATH"));
+        environment.put("HOME", directory.toString());
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("CLASSPATH", System.getProperty("java.class.path"));
+        environment.put("BRAID_BOOTSTRAP", node.bootstrap());
+        Process shell = builder.start();
+        try {
+            String result = shell.waitFor(3, TimeUnit.MINUTES) ? "exit " + shell.exitValue() : "timeout";
+            assertThat(result).as("%s%s", script, Files.readString(err)).isEqualTo("exit 0");
+            return Files.readString(out);
+        } finally {
+            shell.descendants().forEach(ProcessHandle::destroyForcibly);
+            shell.destroyForcibly();
+        }
+    }
+}
