@@ -49,6 +49,7 @@
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <error-prone.version>2.42.0</error-prone.version>
     <google-protos.version>2.85.0</google-protos.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jqwik.version>1.9.3</jqwik.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -84,10 +85,10 @@
     <braid.warnings>-Werror</braid.warnings>
     <!-- Tests are short-lived, so the C1 compiler and the serial collector halve their CPU time. -->
     <braid.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</braid.test.jit>
-    <!-- Two test JVMs at a time, because cluster tests wait more than they compute. -->
     <forkCount>2</forkCount>
-    <!-- Tests with this tag run only in the profile `long`. -->
-    <braid.test.excludedTags>long</braid.test.excludedTags>
+    <!-- The test tiers (CONTRIBUTING.md), as JUnit tag expressions. Modules whose tests mostly run nodes override the first. -->
+    <braid.test.integration>integration</braid.test.integration>
+    <braid.test.excludedTags>(${braid.test.integration}) | release | scripted</braid.test.excludedTags>
     <!-- That Chronicle class asserts that a document fits in a mapped chunk. Large batches do not, and its code does not rely on it. -->
     <argLine>${braid.jvm.opens} ${braid.jvm.flags} -da:net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore -Xmx1g ${braid.test.jit}</argLine>
   </properties>
@@ -328,16 +329,50 @@
   </build>
 
   <profiles>
-    <!-- Adds the long scenarios. A test that is selected by name (-Dtest=NAME) always runs. -->
     <profile>
-      <id>long</id>
+      <id>integration</id>
+      <properties>
+        <braid.test.excludedTags>!(${braid.test.integration}) | release | scripted</braid.test.excludedTags>
+        <!-- Cluster tests spend much of their time waiting for elections and timeouts. -->
+        <forkCount>3</forkCount>
+      </properties>
+    </profile>
+    <profile>
+      <id>release-tests</id>
+      <properties><braid.test.excludedTags>!release</braid.test.excludedTags></properties>
+    </profile>
+    <!-- A test that is selected by name (-Dtest=NAME) runs regardless of its tier. -->
+    <profile>
+      <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties><braid.test.excludedTags/></properties>
     </profile>
-    <!-- Error Prone and the format check run in every build except `mvn -Dquick ...`. -->
+    <!-- All modules append to one file, because the tests of nodes cover other modules. tests/coverage.sh writes the report. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration>
+                  <destFile>${maven.multiModuleProjectDirectory}/target/coverage/jacoco.exec</destFile>
+                  <includes><include>io.braid.*</include></includes>
+                  <excludes><exclude>io.braid.simulation.*</exclude><exclude>io.braid.jmh.*</exclude></excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Error Prone and the format check. They take longer than the unit tests, so CI adds them with -Pchecks. -->
     <profile>
       <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
       <build>
         <plugins>
           <plugin>

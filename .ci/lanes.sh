@@ -15,13 +15,6 @@ trap stop_lanes EXIT
 # Prints the elapsed time and the next step.
 step() { printf 'ci: %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
-# Succeeds if the time limit leaves enough minutes, and otherwise records the step as skipped: has_time MINUTES TITLE
-has_time() {
-  [ $((SECONDS + $1 * 60)) -gt $((${CI_MINUTES:-58} * 60)) ] || return 0
-  echo "ci: SKIPPED, because this machine is too slow for the time limit: $2" | tee -a "$lanes_dir/skipped"
-  return 1
-}
-
 # Runs one step of a lane, and prints its output in one piece: run TITLE COMMAND ...
 run() {
   local log=$lanes_dir/$BASHPID.log started=$SECONDS result=passed

@@ -10,6 +10,11 @@
   <name>Braid :: client-tests</name>
   <description>Client tests against live brokers: Braid nodes in the test JVM, and Apache Kafka in a separate process</description>
 
+  <properties>
+    <!-- Every test of this module is an integration test, unless it has another tag. -->
+    <braid.test.integration>!smoke</braid.test.integration>
+  </properties>
+
   <dependencies>
     <!-- Must precede kafka-clients on the class path (decision 44). -->
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><scope>test</scope></dependency>

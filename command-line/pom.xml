@@ -10,6 +10,11 @@
   <name>Braid :: command line</name>
   <description>The braid command, which starts and administers nodes and depends on both the server and the clients</description>
 
+  <properties>
+    <!-- Every test of this module is an integration test, unless it has another tag. -->
+    <braid.test.integration>!smoke</braid.test.integration>
+  </properties>
+
   <dependencies>
     <!-- Must precede kafka-clients on the class path, because it replaces two of its classes (decision 44). -->
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId></dependency>

@@ -14,6 +14,8 @@
     <simulation.seeds>2</simulation.seeds>
     <!-- The scale and log simulations run long enough for full JIT compilation to pay off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>
+    <!-- Every test of this module is an integration test, unless it has another tag. -->
+    <braid.test.integration>!smoke</braid.test.integration>
   </properties>
 
   <dependencies>

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Builds the image, injects faults into three containers, and runs the documented container commands verbatim: tests/containers.sh
-# Uses the Docker engine at DOCKER_HOST. If that is unset and the user is root, starts a private engine (tests/docker/engine.sh)
-# with a base image built from Debian packages, and stops it afterwards.
-#   BASE   the base image (default: built here for a private engine, otherwise the Dockerfile's)
-#   SKIP   the steps to skip, separated by spaces: faults, up, secure, demo
-#   KAFKA_COMPOSE  the Compose files of tests/kafka-compose to run first, such as "single single-ssl combined" (default: none)
+# Builds the image and tests it: tests/containers.sh [PART ...]
+#   image, faults               the JUnit tests of one container, and of three with injected faults
+#   kafka_files                 Compose files that were written for Kafka
+#   fleet, monitoring, migration, s3   the profiles of docker-compose.yml, without Grafana, for which there is no package
+#   secure, demo                the commands of docker-compose.secure.yml and of the README, verbatim
+# Runs all parts by default. Uses the Docker engine at DOCKER_HOST. If that is unset and the user is root, starts a private engine
+# (tests/docker/engine.sh), which builds all images from packages instead of pulling them. BASE overrides the base image.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$here/.."
@@ -13,7 +14,7 @@ private_engine=
 cleanup() {
   local status=$?
   [ "$status" -eq 0 ] || compose logs --no-color --tail 40 2>/dev/null || true
-  compose down -v > /dev/null 2>&1 || true
+  down || true
   if [ -n "$private_engine" ]; then
     "$here/docker/engine.sh" clean || true
     "$here/docker/engine.sh" stop || true
@@ -29,6 +30,18 @@ compose() {
 docker() {
   if [ "${1:-}" = compose ]; then shift; compose "$@"; else command docker "$@"; fi
 }
+down() { compose --profile fleet --profile migration --profile s3 down -v -t 0 > /dev/null 2>&1; }
+# Builds substitutes for the images of third-party services, if the engine is private.
+provide() { [ -z "$private_engine" ] || "$here/docker/substitutes.sh" "$@"; }
+eventually() {
+  local deadline=$((SECONDS + 180))
+  until "$@" > "$work/out" 2>&1; do
+    [ "$SECONDS" -lt "$deadline" ] || { cat "$work/out"; echo "FAIL for three minutes: $*"; exit 1; }
+    sleep 1
+  done
+}
+responds() { curl -sf "$1" | grep "$2"; } # URL PATTERN
+bootstrap=127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092
 # Waits for all three nodes. Without --fail-early, curl's exit status covers only the last URL.
 await_ready() {
   for _ in $(seq 1200); do
@@ -53,20 +66,17 @@ if [ -z "${DOCKER_HOST:-}" ] && [ "$(id -u)" -eq 0 ] && command -v dockerd > /de
     "$here/docker/engine.sh" base "$BASE" > /dev/null
   fi
 fi
-compose down -v > /dev/null 2>&1 || true # remove the leftovers of a killed run
+down || true # remove the leftovers of a killed run
 
 deploy/docker/build.sh > "$work/build" 2>&1 || { cat "$work/build"; exit 1; }
 echo "ok: the image size is $(docker image inspect --format '{{.Size}}' "${BRAID_IMAGE:-braid:latest}") bytes"
 
-# shellcheck disable=SC2086  # KAFKA_COMPOSE is a list of names
-[ -z "${KAFKA_COMPOSE:-}" ] || "$here/kafka-compose/run.sh" $KAFKA_COMPOSE
+junit() { BRAID_CONTAINERS=required mvn -B -ntp -Dquick -pl containers test "-Dtest=$1"; }
+test_image() { junit ImageTest,BraidContainerTest; }
+test_faults() { junit ClusterFaultsTest; }
+test_kafka_files() { "$here/kafka-compose/run.sh"; }
 
-case " ${SKIP:-} " in *" faults "*) ;; *)
-  BRAID_CONTAINERS=required mvn -B -ntp -Dquick -pl containers test "$@"
-  ;;
-esac
-
-case " ${SKIP:-} " in *" up "*) ;; *)
+test_fleet() {
   # Measures the time until all three nodes are ready, starting with empty volumes. The target is 20 s on an idle machine.
   started=$(date +%s%3N)
   compose up -d > "$work/up" 2>&1 || { cat "$work/up"; exit 1; }
@@ -79,11 +89,33 @@ case " ${SKIP:-} " in *" up "*) ;; *)
   grep -q '"partitions":2000,.*"replicas":3,.*"records":[1-9]' "$work/out" || { cat "$work/out"; echo "FAIL the fleet wrote nothing"; exit 1; }
   grep -q '"groupRecords":[1-9]' "$work/out" || { cat "$work/out"; echo "FAIL the fleet's group read nothing"; exit 1; }
   echo "ok: the fleet profile writes to replicated partitions, and its group reads them"
-  compose down -v > /dev/null 2>&1
-  ;;
-esac
+}
 
-case " ${SKIP:-} " in *" secure "*) ;; *)
+test_monitoring() {
+  provide prometheus
+  compose --profile monitoring up -d braid-1 braid-2 braid-3 prometheus
+  eventually responds '127.0.0.1:9090/api/v1/query?query=sum(up)' ',"3"]'
+  eventually responds 127.0.0.1:9090/api/v1/rules '"type":"alerting"'
+  echo "ok: Prometheus scrapes all nodes and has the alert rules"
+}
+
+test_migration() {
+  provide kafka
+  LIVE_SECONDS=10 compose --profile migration run --rm -T migration < /dev/null
+  echo "ok: the migration profile moves an application from Kafka"
+}
+
+test_s3() {
+  provide s3
+  compose --env-file deploy/s3/compose.env --profile s3 up -d
+  await_ready
+  echo order | bin/braid produce orders --bootstrap "$bootstrap"
+  eventually bin/braid backup create --bootstrap "$bootstrap" # fails until the server has created its bucket
+  bin/braid backup verify --bootstrap "$bootstrap"
+  echo "ok: the s3 profile stores a backup"
+}
+
+test_secure() {
   # Runs the indented commands from the header of docker-compose.secure.yml, in a directory with copies of the Compose files.
   mkdir "$work/secure"
   cp docker-compose.yml docker-compose.secure.yml "$work/secure"
@@ -92,7 +124,6 @@ case " ${SKIP:-} " in *" secure "*) ;; *)
   # shellcheck source=/dev/null  # generated above
   (set -eo pipefail; cd "$work/secure"; . ./demo) > "$work/out" 2>&1 || { cat "$work/out"; echo "FAIL the secured nodes did not start"; exit 1; }
   await_ready
-  bootstrap=127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092
   bin/braid topics create secured --partitions 3 --bootstrap "$bootstrap" --command-config "$work/secure/braid-secure/client.properties"
   if bin/braid topics list --bootstrap "$bootstrap" > "$work/out" 2>&1; then echo "FAIL an unauthenticated client was accepted"; exit 1; fi
   grep -q 'uses TLS, but this client does not' "$work/out" || { cat "$work/out"; echo "FAIL the error does not mention TLS"; exit 1; }
@@ -101,10 +132,9 @@ case " ${SKIP:-} " in *" secure "*) ;; *)
     { echo "FAIL the administrator cannot access the console"; exit 1; }
   (cd "$work/secure" && compose -f docker-compose.yml -f docker-compose.secure.yml down -v > /dev/null 2>&1)
   echo "ok: docker-compose.secure.yml admits only the administrator"
-  ;;
-esac
+}
 
-case " ${SKIP:-} " in *" demo "*) ;; *)
+test_demo() {
   # Runs the indented commands from the README's section on containers.
   awk '/^## /{on=0} /^## In containers/{on=1} on && /^    /{print substr($0, 5)}' README.md > "$work/demo"
   grep -q 'docker compose kill' "$work/demo" || { echo "FAIL no demo in the README"; exit 1; }
@@ -119,5 +149,10 @@ case " ${SKIP:-} " in *" demo "*) ;; *)
     [ "$(grep -cx "order $i" "$work/out")" -eq 1 ] || { cat "$work/out" "$work/err"; echo "FAIL order $i was not consumed exactly once"; exit 1; }
   done
   echo "ok: the README's demo, $((SECONDS - started)) s"
-  ;;
-esac
+}
+
+[ $# -gt 0 ] || set -- image faults kafka_files fleet monitoring migration s3 secure demo
+for part in "$@"; do
+  "test_$part"
+  down
+done

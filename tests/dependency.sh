@@ -11,7 +11,7 @@ cleanup() { [ -z "$pid" ] || kill "$pid" 2> /dev/null || true; rm -rf "$work"; }
 trap cleanup EXIT
 fail() { echo "FAIL dependency: $*" >&2; tail -n 20 "$work/log" >&2; exit 1; }
 
-git clone --quiet --depth 1 "file://$root" "$work/braid" 2> "$work/log" || { echo "skipped: clients as dependencies: no repository"; exit 0; }
+git clone --quiet --depth 1 "file://$root" "$work/braid" 2> "$work/log" || fail "cannot clone $root"
 # Reuse downloaded artifacts, but not previously installed Braid artifacts.
 if [ -d "$HOME/.m2/repository" ]; then
   cp -a "$HOME/.m2/repository" "$work/repository"

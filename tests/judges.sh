@@ -5,7 +5,7 @@
 #   clients   SHARED/kafka-suite: Apache Kafka's client tests, except those listed there as needing an unimplemented feature.
 #             The full suite is slow; CLIENTS selects tests by a regular expression on Class.method.
 # Runs all three by default. Failures are retried once, because the tests use real timeouts and the machine may be busy.
-# judges-kept.tsv lists the intentional differences from Kafka. SHARED defaults to ../shared; missing suites are reported as skipped.
+# judges-kept.tsv lists the intentional differences from Kafka. SHARED defaults to ../shared; a missing suite fails the test.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/.." && pwd)
@@ -19,7 +19,7 @@ failed=()
 
 selected() { # SUITE FILE
   case $only in "  " | *" $1 "*) ;; *) return 1 ;; esac
-  [ -e "$shared/$2" ] || { echo "skipped: $1: no $2 in ${SHARED:-../shared}"; return 1; }
+  [ -e "$shared/$2" ] || { echo "FAIL $1: $shared has no $2; set SHARED to the directory of the suites" >&2; exit 1; }
 }
 # Joins the test names on standard input into one regular expression, omitting the intentional differences.
 failures() { grep -vxF -f <(sed '/^#/d; s/\t.*//' "$here/judges-kept.tsv") | sort -u | sed 's/.*/^&( |$)/' | paste -sd'|' - || true; }

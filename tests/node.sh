@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the README's commands against a node started by bin/braid, kills and restarts it, and tests real clients: tests/node.sh
-# Skips clients that are not installed; with REQUIRE=1 (implied by CI=true) a missing client is a failure.
+# Needs the clients of tests/clients/README.md.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 braid=$here/../bin/braid
@@ -8,7 +8,6 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/braid-node.XXXXXX")
 pid=
 cleanup() { [ -z "$pid" ] || kill "$pid" 2>/dev/null || true; rm -rf "$work"; }
 trap cleanup EXIT
-[ "${CI:-}" != true ] || export REQUIRE=1
 
 start() { # reuses the Kafka port of the first start, so that clients can reconnect
   : > "$work/out"
@@ -36,11 +35,9 @@ boot=127.0.0.1:$port
 "$braid" produce letters --bootstrap "$boot" < "$work/in"
 "$braid" consume letters --from-beginning --exit-at-end --bootstrap "$boot" > "$work/back"
 assert_same "a file through braid produce and braid consume"
-if command -v kcat >/dev/null; then
-  kcat -b "$boot" -P -t history -p 0 -l "$work/in"
-  "$braid" consume history --from-beginning --exit-at-end --bootstrap "$boot" > "$work/back"
-  assert_same "a file through kcat and braid consume"
-fi
+kcat -b "$boot" -P -t history -p 0 -l "$work/in"
+"$braid" consume history --from-beginning --exit-at-end --bootstrap "$boot" > "$work/back"
+assert_same "a file through kcat and braid consume"
 # The memory use of a command must not grow with the partition count.
 "$braid" topics create million --partitions 1000000 --bootstrap "$boot"
 output=$(BRAID_JVM_OPTS=-Xmx48m "$braid" topics describe million --bootstrap "$boot" | tail -n 1)
@@ -55,10 +52,8 @@ echo "ok: a million partitions, described and consumed in 48 MB"
 kill -9 "$pid"
 wait "$pid" 2>/dev/null || true
 start
-if command -v kcat >/dev/null; then
-  kcat -b "$boot" -C -t letters -p 0 -o beginning -e -q > "$work/back"
-  assert_same "the file after kill -9, read by kcat"
-fi
+kcat -b "$boot" -C -t letters -p 0 -o beginning -e -q > "$work/back"
+assert_same "the file after kill -9, read by kcat"
 "$braid" consume letters --from-beginning --exit-at-end --bootstrap "$boot" > "$work/back"
 assert_same "the file after kill -9, read by braid consume"
 "$here/clients/run.sh" "$boot"

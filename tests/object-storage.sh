@@ -3,8 +3,8 @@
 #   contract  the tests that every object store must pass
 #   node      a node with wrong settings, tiering, kill -9, backup and restore (needs kcat)
 #   download  the benchmark of restoring one topic of 100,000 (needs 3 GB)
-# Runs the first two parts by default. Installs SeaweedFS from conda-forge into SEAWEEDFS with micromamba. Without either, the test is
-# skipped, or fails if CI=true. Uses 20 ports from BASE. MVN overrides the Maven command.
+# Runs the first two parts by default. Installs SeaweedFS from conda-forge into SEAWEEDFS with micromamba.
+# Uses 20 ports from BASE. MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 braid=$root/bin/braid
@@ -40,11 +40,7 @@ s3() { # METHOD PATH
 
 start_server() {
   if [ ! -x "$seaweedfs/bin/weed" ]; then
-    if ! command -v micromamba > /dev/null; then
-      [ "${CI:-}" != true ] || fail "micromamba is not installed"
-      echo "skipped: object storage: no micromamba"
-      exit 0
-    fi
+    command -v micromamba > /dev/null || fail "micromamba is not installed"
     micromamba create -q -y -p "$seaweedfs" -c conda-forge "seaweedfs=$version" > "$work/install.log" 2>&1 || fail "cannot install SeaweedFS"
   fi
   mkdir "$work/s3"

@@ -3,17 +3,15 @@
 # Builds the release, starts three of its nodes, and upgrades them one at a time while a producer writes; then raises
 # metadata.version. No acknowledged record may be missing or duplicated, and each version must serve the other's commands.
 # If the release has transactions and views, they are in use during the upgrade (needs Python with confluent-kafka).
-# The test prints a line and is skipped if git or the history is missing. MVN overrides the Maven command.
+# Release 0.2.0 is also upgraded with secured listeners. Needs the complete git history. MVN overrides the Maven command.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/.." && pwd)
 first=83ae5b0 # 0.1.0
 second=81cadcc # 0.2.0
 third=f25ecf0 # 0.3.0
-skip() { echo "skipped: rolling upgrades: $*"; exit 0; }
+fail() { echo "FAIL releases: $*" >&2; exit 1; }
 
-command -v git > /dev/null || skip "no git"
-git -C "$root" rev-parse --git-dir > /dev/null 2>&1 || skip "no repository"
 # shellcheck disable=SC2086  # PREVIOUS is a list of commits
 [ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third}
 if [ $# -gt 1 ]; then
@@ -21,7 +19,7 @@ if [ $# -gt 1 ]; then
   exit
 fi
 previous=$1
-commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") || skip "the history does not go back to $previous"
+commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") || fail "the history lacks $previous; run git fetch --unshallow"
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-releases.XXXXXX")
 producer='' transactions=''
@@ -36,7 +34,6 @@ cleanup() {
   rm -rf "$work"
 }
 trap cleanup EXIT
-fail() { echo "FAIL releases: $*" >&2; exit 1; }
 
 started=$SECONDS
 new=$root/bin/braid
@@ -69,14 +66,11 @@ producer=$!
 
 python=/usr/bin/python3
 if git -C "$root" merge-base --is-ancestor "$second" "$commit"; then
-  if "$python" -c 'import confluent_kafka' 2> /dev/null; then
-    "$old" topics create payments.eu --partitions 3 > /dev/null
-    "$old" topics create all-payments --view-of payments. > /dev/null
-    "$python" "$here/clients/upgrade_transactions.py" "$boot" payments.eu all-payments "$work/stop" > "$work/transactions" 2>&1 &
-    transactions=$!
-  else
-    echo "skipped: transactions and views during the upgrade: $python has no confluent-kafka"
-  fi
+  "$python" -c 'import confluent_kafka' || fail "install confluent-kafka for $python"
+  "$old" topics create payments.eu --partitions 3 > /dev/null
+  "$old" topics create all-payments --view-of payments. > /dev/null
+  "$python" "$here/clients/upgrade_transactions.py" "$boot" payments.eu all-payments "$work/stop" > "$work/transactions" 2>&1 &
+  transactions=$!
 fi
 
 # Release 83ae5b0 occasionally hangs while closing its Raft log, the last step of a shutdown. Its shards have new leaders by then,
@@ -125,3 +119,8 @@ fi
 read_all "$new" "$work/back"
 sort "$work/sent" | cmp - <(sort "$work/back") || fail "the consumed records differ from the acknowledged records"
 echo "ok: $(wc -l < "$work/back") records over a rolling upgrade from $(git -C "$root" log -1 --format=%h "$commit"), $((SECONDS - started)) s"
+
+if [[ $commit == "$second"* ]]; then
+  "$here/cluster.sh" kill 1 2 3
+  env -u BRAID_BOOTSTRAP PREVIOUS="$old" "$here/peer-security.sh" upgrade-file upgrade-image
+fi

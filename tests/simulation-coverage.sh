@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 minutes=${1:-20}
 first=${2:-0}
-version=0.8.14
+version=$(sed -n 's|.*<jacoco.version>\(.*\)<.*|\1|p' pom.xml)
 out=$PWD/simulation/target/coverage
 
 bin/braid version # builds the distribution if necessary

@@ -10,6 +10,11 @@
   <name>Braid :: broker :: node</name>
   <description>A running node: wiring, metrics and logging</description>
 
+  <properties>
+    <!-- Every test of this module is an integration test, unless it has another tag. -->
+    <braid.test.integration>!smoke</braid.test.integration>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-http</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus-simpleclient</artifactId></dependency>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Produces and consumes with real clients: run.sh HOST:PORT     RUN='kcat confluent ...' selects clients; REQUIRE=1 fails if one is missing
+# Produces and consumes with real clients: run.sh HOST:PORT     RUN='kcat confluent ...' selects clients
 set -u
 [ $# -eq 1 ] || { sed -n 2p "$0"; exit 2; }
 boot=$1
@@ -7,12 +7,12 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 build=${CLIENTS_BUILD:-${TMPDIR:-/tmp}/braid-clients}
 mkdir -p "$build"
 python=${PYTHON:-/usr/bin/python3}
-passed=0 failed=0 skipped=0
+passed=0 failed=0
 
 result() { # name status
   case $2 in
     0) echo "PASS $1"; passed=$((passed + 1)) ;;
-    77) if [ -n "${REQUIRE:-}" ]; then echo "FAIL $1 (not installed)"; failed=$((failed + 1)); else echo "SKIP $1 (not installed)"; skipped=$((skipped + 1)); fi ;;
+    77) echo "FAIL $1 (not installed)"; failed=$((failed + 1)) ;;
     *) echo "FAIL $1 (see $build/$1.log)"; tail -5 "$build/$1.log"; failed=$((failed + 1)) ;;
   esac
 }
@@ -30,7 +30,7 @@ P
     mvn -B -ntp -q -f "$lib/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$lib" || return 1
     touch "$lib/.done"
   fi
-  java -cp "$lib/*" "$here/RoundTrip.java" "$boot"
+  java -XX:TieredStopAtLevel=1 -cp "$lib/*" "$here/RoundTrip.java" "$boot"
 }
 # Downloads only the jars that the groups command loads, because all dependencies of kafka-tools total 150 MB.
 groups_tool() {
@@ -53,7 +53,7 @@ groups_tool() {
     mvn -B -ntp -q -f "$lib/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$lib" || return 1
     touch "$lib/.done"
   fi
-  java -cp "$lib/*" "$here/GroupsTool.java" "$boot"
+  java -XX:TieredStopAtLevel=1 -cp "$lib/*" "$here/GroupsTool.java" "$boot"
 }
 python_client() { # module, script
   "$python" -c "import $1" 2>/dev/null || return 77
@@ -78,5 +78,5 @@ for version in 4.4.0 2.8.2; do
   selected "kafka-clients-$version" && { java_clients $version > "$build/kafka-clients-$version.log" 2>&1; result "kafka-clients-$version" $?; }
 done
 selected kafka-consumer-groups && { groups_tool > "$build/kafka-consumer-groups.log" 2>&1; result kafka-consumer-groups $?; }
-echo "$passed passed, $failed failed, $skipped skipped"
+echo "$passed passed, $failed failed"
 [ $failed = 0 ]

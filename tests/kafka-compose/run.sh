@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Starts Braid's image with Compose files that were written for Kafka, and writes and reads a replicated record from the host:
 # tests/kafka-compose/run.sh [NAME ...], where NAME is a file in this directory without .yml (default: all).
-# Needs a Docker engine and the image (deploy/docker/build.sh; BRAID_IMAGE); KAFKA_COMPOSE="NAME ..." tests/containers.sh provides
+# Needs a Docker engine and the image (deploy/docker/build.sh; BRAID_IMAGE); `tests/containers.sh kafka_files` provides
 # both. KafkaComposeTest uses most of these files without Docker.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -24,13 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts one of three nodes, so that leaders move while a polling consumer and a handler read new records. */
-@Tag("long")
-@Tag("manual")
 class ConsumerLeaderChangeTest {
     private static final int PARTITIONS = 12;
 

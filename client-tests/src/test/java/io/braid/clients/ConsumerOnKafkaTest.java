@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The consumer on Apache Kafka 4.3.1. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class ConsumerOnKafkaTest extends ConsumerContract {
     @TempDir
     static Path directory;

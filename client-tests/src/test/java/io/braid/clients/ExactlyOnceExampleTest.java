@@ -15,13 +15,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The consume-transform-produce example processes each record exactly once, even when it is killed or fenced. */
-@Tag("long")
-@Tag("manual")
 class ExactlyOnceExampleTest extends ConsumerFixture {
     private static final int PARTITIONS = 4;
     private static final int STEP = 500;

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on Apache Kafka 4.3.1 at the feature level of older releases, which support only the first protocol. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class FirstProtocolOnKafkaTest extends TransactionContract {
     @TempDir
     static Path directory;

@@ -7,8 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumer groups on Apache Kafka 4.3.1. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class GroupsOnKafkaTest extends GroupsTest {
     @TempDir
     static Path directory;

@@ -21,7 +21,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures the heap of clients that have been used and are now idle. They share the process-wide event loop. The node
  * runs in this JVM, so its per-connection state is included.
  */
-@Tag("long")
-@Tag("manual")
 class IdleClientsTest {
     private static final int CLIENTS = 24;
     private static final int PARTITIONS = 16;

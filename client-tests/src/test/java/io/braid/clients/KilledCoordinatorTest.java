@@ -15,13 +15,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the transaction coordinator while a transaction is open. */
-@Tag("long")
-@Tag("manual")
 class KilledCoordinatorTest extends ConsumerFixture {
     private static final int PARTITIONS = 12;
     private static final String ID = "survivor";

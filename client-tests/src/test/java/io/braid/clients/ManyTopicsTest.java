@@ -34,8 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients with more topics than fit in a metadata watch. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class ManyTopicsTest {
     private static final int BEYOND = 2_000;
     private static final List<String> NAMES = IntStream.range(0, WatchApi.MAX_TOPICS + BEYOND)

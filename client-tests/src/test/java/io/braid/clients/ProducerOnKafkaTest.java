@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The producer on Apache Kafka 4.3.1, which has no metadata watch. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class ProducerOnKafkaTest extends ProducerContract {
     @TempDir
     static Path directory;

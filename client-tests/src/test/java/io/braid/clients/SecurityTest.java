@@ -33,12 +33,10 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients that use TLS and SASL/PLAIN against Apache Kafka 4.3.1. */
-@Tag("long")
 class SecurityTest {
     private static final String PASSWORD = "password";
     private static final SaslLogin ALICE = SaslLogin.plain("alice", "secret");

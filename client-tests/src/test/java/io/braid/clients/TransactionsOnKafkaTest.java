@@ -7,8 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on Apache Kafka 4.3.1, which supports the second protocol. */
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class TransactionsOnKafkaTest extends TransactionContract {
     static final String[] SETTINGS = {
         "transaction.state.log.replication.factor=1",

@@ -36,7 +36,6 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses moved partitions through every kind of client. With three shards on two brokers, some moves keep the leader. */
-@Tag("long")
 @Timeout(120)
 class MovedPartitionClientsTest {
     private static final int MOVES = Integer.getInteger("braid.moves", 3);
@@ -204,7 +202,6 @@ class MovedPartitionClientsTest {
     }
 
     @Test
-    @Tag("manual")
     void kcatKeepsReading(@TempDir Path dir) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/kcat")), "kcat is not installed");
         create("kcat");
@@ -230,7 +227,6 @@ class MovedPartitionClientsTest {
     }
 
     @Test
-    @Tag("manual")
     void aMirrorFollowsItsSource(@TempDir Path dir) throws Exception {
         TopicPartition moved = create("mirrored");
         write("mirrored", "first");

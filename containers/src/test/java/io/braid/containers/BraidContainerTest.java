@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -22,6 +23,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** Tests {@link BraidContainer}. Every container joins a network, because CI's engine has no default bridge. */
 @RequiresImage
+@Tag("scripted")
 class BraidContainerTest {
     private static final Network NETWORK = Network.newNetwork();
 

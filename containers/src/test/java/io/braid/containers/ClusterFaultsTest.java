@@ -6,6 +6,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @RequiresImage
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("scripted")
 class ClusterFaultsTest {
 
     private static Cluster cluster;

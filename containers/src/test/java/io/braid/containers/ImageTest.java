@@ -3,6 +3,7 @@ package io.braid.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
@@ -11,6 +12,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** Tests a single container of the image: its user, its configuration and its shutdown. */
 @RequiresImage
+@Tag("scripted")
 class ImageTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -16,8 +16,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class SchemaDecisionsTest {
     private static final SchemaReference BASE = new SchemaReference("b", "base", 1);
 

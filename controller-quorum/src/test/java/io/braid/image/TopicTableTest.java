@@ -20,9 +20,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the topics of images with a sorted map. */
+@Tag("integration")
 class TopicTableTest {
     private final Random random = new Random(1);
     private final TreeMap<String, TopicImage> model = new TreeMap<>();

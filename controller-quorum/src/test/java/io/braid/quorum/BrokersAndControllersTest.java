@@ -26,10 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three controllers, and brokers with sessions to all of them over sockets. */
-@Tag("cluster")
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
+@Tag("integration")
 class BrokersAndControllersTest {
     @TempDir
     Path directory;

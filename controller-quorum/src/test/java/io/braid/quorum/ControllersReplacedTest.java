@@ -31,8 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * needs a snapshot, and the leader is killed midway.
  */
 @Timeout(240)
-@Tag("long")
-@Tag("manual")
+@Tag("integration")
 class ControllersReplacedTest {
     private static final int SNAPSHOT_ENTRIES = 50;
 

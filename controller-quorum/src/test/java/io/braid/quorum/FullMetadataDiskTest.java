@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a controller whose file system is filled by other data. Skipped if a tmpfs cannot be mounted. */
 @Timeout(180)
-@Tag("long")
+@Tag("integration")
 class FullMetadataDiskTest {
     @TempDir
     Path directory;

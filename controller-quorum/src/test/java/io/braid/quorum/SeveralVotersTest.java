@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real controllers over gRPC and sockets. */
 @Timeout(180)
-@Tag("long")
+@Tag("integration")
 class SeveralVotersTest {
     @TempDir
     Path directory;

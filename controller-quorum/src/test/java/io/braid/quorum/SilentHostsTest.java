@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * slow link.
  */
 @Timeout(240)
-@Tag("long")
-@Tag("manual")
+@Tag("integration")
 class SilentHostsTest {
     private static final int VOTERS = 3;
     private static final int SNAPSHOT_ENTRIES = 20;

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -29,6 +30,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
 /** Runs sample test classes in a second JUnit launcher, and checks which nodes they used. */
+@Tag("integration")
 class BraidExtensionTest {
     private static final String SAMPLES = "braid.samples";
     private static final String LAUNCHED = "io.braid.junit.BraidExtensionTest#launchedAsSample";

@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ForkJoinWorkerThread;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class EmbeddedBraidTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The replicas start without an archive, so their segments and compacted runs differ. Run more seeds with
  * {@code -Darchive.seeds} and {@code -Darchive.first}.
  */
+@Tag("integration")
 class ArchiveModelTest {
     private static final int STEPS = 900;
 

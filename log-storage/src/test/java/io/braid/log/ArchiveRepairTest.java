@@ -25,12 +25,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("integration")
 class ArchiveRepairTest {
     private static final PartitionKey TIERED = new PartitionKey(ArchivedShard.TIERED, 1, 0);
     private static final PartitionKey LOCAL = new PartitionKey(ArchivedShard.LOCAL, 1, 0);

@@ -24,11 +24,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a read in log order returns exactly the records that reads of the compacted partitions return, at their original offsets. */
+@Tag("integration")
 class CompactedOrderTest extends CompactedLog {
     private static final int PARTITIONS = 3;
     /** A partition of a topic that is never compacted. */

@@ -16,9 +16,11 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the size, number and deletion of compacted segments. */
+@Tag("integration")
 class CompactedSegmentsTest extends CompactedLog {
     @Test
     void highVolumeTopicInTheSameLogIsNotCopied() {

@@ -34,6 +34,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * truncations, restarts, kills, rewrites, and crashes between any two file operations of a pass. The latest value of
  * each key must survive, and no offset may change.
  */
+@Tag("integration")
 class CompactionModelTest {
     private static final long ORDINARY = 1;
     private static final int PARTITIONS = 3;

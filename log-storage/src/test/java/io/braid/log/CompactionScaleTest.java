@@ -18,11 +18,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.apache.kafka.common.compress.Compression;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that compaction of many partitions frees their segments, at a cost that follows the changes. */
+@Tag("integration")
 class CompactionScaleTest extends CompactedLog {
     private static final TopicCompaction HALF = new TopicCompaction(0.5, 0, NEVER, NEVER, 0);
 

@@ -40,6 +40,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * produced, one at a time. Every batch served must be byte-identical to one that was appended or compacted, both
  * recovery and inspection must report lost batches, and the log must accept new data.
  */
+@Tag("integration")
 class CorruptCleanedFilesTest {
     private static final long KEYED = 9;
     private static final int PARTITIONS = 5;

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Flips a bit in, truncates or deletes each file of a log directory, one at a time. The log must either open or fail
  * with a one-line message. It must serve only data that was written, serve all intact data, and accept new data.
  */
+@Tag("integration")
 class CorruptFilesTest {
     private static final int PARTITIONS = 12;
     private static final int BATCHES = 100;

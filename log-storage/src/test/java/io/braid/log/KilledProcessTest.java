@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills an appending process and checks that every append that it reported survives. */
+@Tag("integration")
 class KilledProcessTest {
     private static final int ROUNDS = 2;
     private static final int PARTITIONS = 50;

@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks entries that are larger than Chronicle's mapped chunks, the read buffers and most segments. */
+@Tag("integration")
 class LargeEntriesTest {
     private static final int LARGE = 9 << 20;
 

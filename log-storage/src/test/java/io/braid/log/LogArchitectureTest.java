@@ -38,12 +38,14 @@ import io.braid.log.write.SegmentWriter;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.channels.FileChannel;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Keeps all reads of segments behind {@link io.braid.log.disk.RangeReader}, the log deterministic under simulation, and
  * the packages free of cycles.
  */
+@Tag("integration")
 class LogArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -35,11 +35,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /** Checks arbitrary sequences of log operations against a model that is a list of entries. */
+@Tag("integration")
 class LogModelPropertyTest {
     private static final AtomicInteger REWRITTEN = new AtomicInteger();
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that committed records keep their log-wide offsets on every replica across leader changes, truncations,
  * merges, restarts and the switch to one LSN per record.
  */
+@Tag("integration")
 class OrderOnReplicasTest {
     private static final int PARTITIONS = 6;
     private static final int STEPS = 120;

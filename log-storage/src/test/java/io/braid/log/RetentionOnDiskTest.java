@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks what size-based and time-based retention leave on disk, and when. Topic t has the id (t, 1). */
+@Tag("integration")
 class RetentionOnDiskTest {
     private static final long HOUR_MS = 3600_000;
     private static final long SEGMENT_BYTES = 192 << 10;

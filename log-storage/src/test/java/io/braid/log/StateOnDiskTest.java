@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logs whose partitions and producers far exceed the memory budget. */
 @SuppressWarnings("try") // some tests close and open their log
-@Tag("long")
+@Tag("integration")
 class StateOnDiskTest {
     private static final int PARTITIONS = 20_000;
     private static final int PER_APPEND = 250;

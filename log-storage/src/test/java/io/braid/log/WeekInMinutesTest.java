@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes 20 GiB instead of 10 MiB, in segments of 128 MiB instead of 192 KiB. {@code -Dbraid.week.dir} sets the
  * directory.
  */
+@Tag("integration")
 class WeekInMinutesTest {
     private static final long BYTES = Long.getLong("braid.week.bytes", 10L << 20);
     private static final boolean LARGE = BYTES >= 1L << 30;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.message.FetchResponseData;
  * Every record is read once, in order and within the memory limit, regardless of lost responses, session resets, leader
  * changes and application calls.
  */
+@Tag("integration")
 class FetcherPropertyTest {
     private static final int PARTITIONS = 5;
     private static final int BROKERS = 3;

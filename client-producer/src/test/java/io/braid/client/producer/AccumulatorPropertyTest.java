@@ -18,10 +18,12 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Every record is written once and in order, regardless of lost requests, lost responses and leader changes. */
+@Tag("integration")
 class AccumulatorPropertyTest {
     private static final int PARTITIONS = 6;
     private static final int BROKERS = 3;

@@ -23,11 +23,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how records complete when brokers fail, respond late or reject them. */
+@Tag("integration")
 class ProducerFailuresTest {
     private List<FakeBroker> brokers;
 

@@ -37,13 +37,11 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a busy cluster, and restores it with other sizes. */
-@Tag("long")
 @Timeout(300)
 class ClusterRestoreTest {
     private static final int PARTITIONS = 3;
@@ -115,7 +113,6 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("manual")
     void pointsAreConsistentWhilePartitionsMove() throws Exception {
         backUpTransactions(source -> {
             TestMoves moves = new TestMoves(source);
@@ -170,7 +167,6 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("manual")
     void pointsSucceedWhileManyShardsUploadContinuously() throws Exception {
         int shards = 24;
         String[] settings = BackupSupport.settings(
@@ -222,7 +218,6 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("manual")
     void everyRejectedJobBecomesOneDeadLetter() throws Exception {
         List<String> jobs = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
         List<String> points = new ArrayList<>();

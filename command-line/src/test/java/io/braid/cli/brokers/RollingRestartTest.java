@@ -18,16 +18,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Performs the rolling restart from docs/guides/operations.md on three nodes while clients produce, consume and commit. */
 @Timeout(180)
-@Tag("cluster")
-@Tag("long")
-@Tag("manual")
 class RollingRestartTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

@@ -13,15 +13,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code braid quorum} with three running nodes. */
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
 class QuorumCommandsTest {
     private static final ConditionFactory POLL =
             await().pollInSameThread().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(3));

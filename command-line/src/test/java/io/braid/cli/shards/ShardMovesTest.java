@@ -30,13 +30,11 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.assertj.core.api.Assertions;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves shards between in-process nodes with the command line while clients produce. */
-@Tag("cluster")
 @SuppressWarnings("try") // the cluster is closed by try, but used through its field
 @Timeout(180)
 class ShardMovesTest {

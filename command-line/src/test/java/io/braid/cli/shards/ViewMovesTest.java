@@ -15,7 +15,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A group consumes a view while a broker joins, which adds shards, and all shards move. {@code ViewKillTest} covers
  * broker failures.
  */
-@Tag("cluster")
 @Timeout(180)
 class ViewMovesTest {
     private static final int TOPICS = 20;

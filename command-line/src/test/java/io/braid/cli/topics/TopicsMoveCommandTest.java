@@ -10,14 +10,10 @@ import io.braid.cli.CommandLineRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("cluster")
-@Tag("long")
-@Tag("manual")
 @Timeout(240)
 class TopicsMoveCommandTest {
     @TempDir

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * intended, rewrite the file with {@code -Dbraid.allocations.update=true} and commit the diff. A large decrease also
  * fails, so that the baseline captures the improvement.
  */
-@Tag("long") // Runs only on the Java version of the baseline.
+@Tag("integration")
 class AllocationsTest {
     private static final Path BASELINE = Path.of("allocations.json");
     private static final int TIMEOUT_S = 60;

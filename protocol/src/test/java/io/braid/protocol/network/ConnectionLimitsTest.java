@@ -13,9 +13,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a server's limits on requests, bytes, connections and time. */
+@Tag("integration")
 class ConnectionLimitsTest {
     /** Each burst has a thousand requests, and the responses exceed the socket buffers. */
     private static final int BURSTS = 25;

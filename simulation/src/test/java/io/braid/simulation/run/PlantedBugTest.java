@@ -7,10 +7,8 @@ import io.braid.simulation.cluster.Bug;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class PlantedBugTest {
     private static final int SEEDS = 30;
     private static final int JVMS = 2;

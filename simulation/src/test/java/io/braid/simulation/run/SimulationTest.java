@@ -6,12 +6,21 @@ import io.braid.simulation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
     private static final int STEPS = 2_000;
     private static final long FIRST = Long.getLong("simulation.first", 0);
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 2);
+
+    @Test
+    @Tag("smoke")
+    void invariantsHoldInAShortRun() {
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            passingTrace(simulator, FIRST, "transactions,groups");
+        }
+    }
 
     /** A fresh JVM replays the last seed while another runs all of them, so earlier runs must leave nothing behind. */
     @Test

@@ -298,7 +298,7 @@ class AutoBalancerTest {
 
     /** With hundreds of brokers, some are always close to a threshold. */
     @Test
-    @Tag("manual")
+    @Tag("release")
     void largeClusterRestsDespiteNoise() {
         Map<String, Object> line = new BalanceRun(new ClusterSize(400, 10, 1600, 800_000, 6400, 0, 1), 1).run();
         assertThat((long) line.get("lastMoveAfterS")).isLessThan(3600);

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Uses small clusters in which each machine computes its own results. Every run checks that all participants reach the
  * final state.
  */
-@Tag("long")
 class ScaleRunTest {
     private static final ClusterSize SMALL = new ClusterSize(12, 4, 30, 600, 40, 25, 3);
 

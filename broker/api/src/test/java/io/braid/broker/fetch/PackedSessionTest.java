@@ -54,11 +54,13 @@ import javax.management.ObjectName;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the rounds of a large session against shards that have real registrations, but no records. */
+@Tag("integration")
 class PackedSessionTest {
     private static final int SHARDS = 16;
     private static final int PARTITIONS = 3000;

@@ -35,6 +35,7 @@ import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates members of both protocols that join, leave and crash in one group, which migrates back and forth across
  * coordinator restarts. No partition may ever have two owners, and every partition must have one at the end.
  */
+@Tag("integration")
 class MigrationSimulationTest {
     private static final int PARTITIONS = 7;
 

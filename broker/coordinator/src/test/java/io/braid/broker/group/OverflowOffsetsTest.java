@@ -31,11 +31,13 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a group with offsets in more topics than the heap indexes, through the partition runtime. */
+@Tag("integration")
 class OverflowOffsetsTest {
     private static final long CHECK_MS = 60_000;
     private static final long RETENTION_MS = 10 * CHECK_MS;

@@ -30,6 +30,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * of memory. Changes to the same partition, group or transactional id must take effect in request order, and at most
  * once.
  */
+@Tag("integration")
 class RequestPipelineModelTest {
     private static final int SEEDS = 250;
     private static final int STEPS = 250;

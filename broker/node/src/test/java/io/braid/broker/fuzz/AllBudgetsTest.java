@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One user fills all budgets of a node with a 256 MB heap and the default shares, and a second user then starts to work. */
-@Tag("long")
+@Tag("release")
 class AllBudgetsTest {
     private static final String TOPIC = User.PREFIX + "orders";
     private static final Duration POLL = Duration.ofMillis(100);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tagged fields instead. Work is the CPU time of the node's own threads, so it excludes waiting, other processes, the compiler and the
  * garbage collector.
  */
-@Tag("long")
+@Tag("release")
 class RequestScalingTest {
     private static final int SMALL = 1_000;
     private static final int LARGE = 10 * SMALL;

@@ -55,7 +55,6 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -378,7 +377,6 @@ class ArchivedReadsTest {
     }
 
     @Test
-    @Tag("manual")
     void coldReadsAfterARestartCostFewRequests() throws Exception {
         int partitions = 2000;
         admin.createTopics(List.of(new NewTopic("wide", partitions, (short) 1).configs(TIERED)))
@@ -473,7 +471,6 @@ class ArchivedReadsTest {
     }
 
     @Test
-    @Tag("manual")
     void mirrorCopiesArchivedRecords() throws Exception {
         var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (TestNode target = TestNode.start(directory.resolve("target"), "auto.create.topics.enable", "false");

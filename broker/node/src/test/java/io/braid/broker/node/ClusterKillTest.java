@@ -9,7 +9,6 @@ import java.util.Properties;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * asserted. Each test leaves all three nodes in sync for the next one.
  */
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
 class ClusterKillTest {
     private static final int PARTITIONS = 48;
     /** The pause between two rounds over the partitions, which leaves CPU time for a starting node. */

@@ -26,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this JVM, replication factor 3, with real clients. */
 @Timeout(180)
-@Tag("cluster")
-@Tag("long")
 class ClusterTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 24;
@@ -65,6 +63,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("smoke")
     void restartedBrokerAndWipedBrokerCatchUp() throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3)) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));

@@ -36,16 +36,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that use TLS with real certificates on every listener except the client listener. */
-@Tag("cluster")
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
 class ClusterTlsTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

@@ -35,7 +35,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +44,6 @@ import org.junit.jupiter.api.io.TempDir;
  * serve the latest value of each key. Every replica must eventually hold it, including one that was down while the
  * others compacted and deleted records.
  */
-@Tag("cluster")
-@Tag("long")
 @Timeout(180)
 class CompactedReplicasTest {
     private static final String TOPIC = "table";

@@ -22,15 +22,12 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three brokers with three dedicated controllers while there is no active controller. */
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
 class ControllerOutageTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;

@@ -27,7 +27,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * the topic's latest settings, or fail with one line that gives the reason and the file. The log files have their own
  * tests in log-storage; this test covers one shard's files to check how the node reacts.
  */
-@Tag("long")
-@Tag("manual")
 @Timeout(180)
 class CorruptNodeTest {
     private static final String TOPIC = "t";

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
  * and may be elected leader first. It must give up both roles without intervention, and no data may be lost.
  */
 @Timeout(180)
-@Tag("long")
 class CorruptReplicaTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 24;

@@ -27,13 +27,11 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the DescribeProducers API. */
-@Tag("cluster")
 @Timeout(180)
 class DescribeProducersTest {
     private static final long RECORD_MS = 1_700_000_000_000L;

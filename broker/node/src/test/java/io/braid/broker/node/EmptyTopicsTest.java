@@ -37,15 +37,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic is deleted only after it has been empty for the time that its rule specifies. */
 @Timeout(480)
-@Tag("long")
-@Tag("manual")
 class EmptyTopicsTest {
     @TempDir
     Path data;

@@ -28,7 +28,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Fifty members (KIP-848) share 100,000 partitions on a real node. They send raw heartbeats and acknowledge each
  * assignment immediately. Prints the time that the group takes to converge after the last member joins.
  */
-@Tag("long")
 @Timeout(180)
 class GroupAtScaleTest {
     private static final int PARTITIONS = 100_000;

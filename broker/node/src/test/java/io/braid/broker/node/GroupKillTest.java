@@ -24,7 +24,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * groups must recover without intervention. Use {@code -Dbraid.kill.groups=20 -Dbraid.kill.members=5} for a large run.
  */
 @Timeout(600)
-@Tag("long")
 class GroupKillTest {
     private static final int ROUNDS = Integer.getInteger("braid.kill.rounds", 2);
     private static final int GROUPS = Integer.getInteger("braid.kill.groups", 4);

@@ -17,14 +17,12 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lag metric of a group whose partition leaders are spread over three nodes. */
 @Timeout(180)
-@Tag("long")
 class GroupLagTest {
     private static final int PARTITIONS = 24;
     private static final int RECORDS = 10;

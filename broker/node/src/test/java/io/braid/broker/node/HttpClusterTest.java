@@ -9,14 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any node serves HTTP requests for the whole cluster. */
 @Timeout(180)
-@Tag("cluster")
 class HttpClusterTest {
     private static final int PARTITIONS = 6;
 

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * offset.
  */
 @Timeout(300)
-@Tag("long")
-@Tag("manual")
 class HttpKillTest {
     private static final int EVENTS = 120;
     private static final int KILLS = 2;

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,9 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * killed.
  */
 @Timeout(300)
-@Tag("cluster")
-@Tag("long")
-@Tag("manual")
 class HttpRaceTest {
     private static final int OFFSETS = 60;
 

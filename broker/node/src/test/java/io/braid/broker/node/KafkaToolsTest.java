@@ -37,13 +37,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the requests of Kafka's command-line tools and MirrorMaker 2 to a cluster of two nodes. */
-@Tag("cluster")
 @Timeout(300)
 class KafkaToolsTest {
     private static final int VERIFIER = -2;

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  * at the acknowledged offset and in order. Use {@code -Dbraid.kill.rounds=30} for a long run.
  */
 @Timeout(900)
-@Tag("long")
 class KillTest {
     private static final int ROUNDS = Integer.getInteger("braid.kill.rounds", 3);
     private static final int PARTITIONS = 1000;

@@ -29,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Producers concurrently send 64 MiB records to a node that has memory for only a few of them. */
 @Timeout(900)
-@Tag("long")
-@Tag("manual")
+@Tag("release")
 class LargeRecordsTest {
     private static final String TOPIC = "large";
     private static final int LARGE = 64 << 20;

@@ -46,14 +46,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exceeds each limit of authentication on a node with a small heap. */
 @Timeout(180)
-@Tag("long")
 class LoginLimitsTest {
     private static final String FAILED = "`SASL_AUTHENTICATION_FAILED`";
     private static final String SCRAM = "SCRAM-SHA-512";

@@ -51,14 +51,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exceeds the limits on metadata and on the state of partitions, on a node with a small heap. */
 @Timeout(300)
-@Tag("long")
 class MetadataLimitsTest {
     @TempDir
     static Path data;

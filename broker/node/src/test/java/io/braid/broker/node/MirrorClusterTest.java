@@ -62,7 +62,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -75,8 +74,6 @@ import org.slf4j.LoggerFactory;
  */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
-@Tag("manual")
 class MirrorClusterTest {
     private static final int LATE = Order.DEFAULT + 1;
     private static final int WIDE = 70;

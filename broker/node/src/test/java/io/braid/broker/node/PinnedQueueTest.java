@@ -17,15 +17,11 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A queue and a transactional producer follow a partition through pinned shards, each of which is then removed. */
-@Tag("cluster")
-@Tag("long")
-@Tag("manual")
 @Timeout(240)
 class PinnedQueueTest {
     @TempDir

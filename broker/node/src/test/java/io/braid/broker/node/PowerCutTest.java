@@ -17,7 +17,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * its logs. Use {@code -Dbraid.power.cuts=30} for more cuts and {@code -Dbraid.power.seed=N} for different ones.
  */
 @Timeout(300)
-@Tag("long")
 class PowerCutTest {
     private static final int CUTS = Integer.getInteger("braid.power.cuts", 2);
     private static final long SEED = Long.getLong("braid.power.seed", 1);

@@ -24,7 +24,6 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues with default settings on partitions that are added, re-created, moved or idle. Each test's group has the name of its topic. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("cluster")
 @Timeout(240)
 class QueuePartitionsTest {
     private TestCluster<TestNode> cluster;

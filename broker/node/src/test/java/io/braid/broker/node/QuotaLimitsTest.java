@@ -39,15 +39,12 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exceeds the limits on connections, on prefixes and on the state of quotas, on a node with a small heap. */
 @Timeout(180)
-@Tag("long")
-@Tag("manual")
 class QuotaLimitsTest {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final String LOCAL = "127.0.0.1";

@@ -22,13 +22,11 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Assigns and reassigns partitions with Kafka's admin client. */
-@Tag("cluster")
 @Timeout(240)
 class ReassignmentTest {
     private static final TopicPartition MOVED = new TopicPartition("t", 0);

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.NodeInternals;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a node under load and polls its readiness probe, as Kubernetes does. */
 @Timeout(120)
-@Tag("long")
-@Tag("manual")
 class RollingUpdateTest {
     @Test
     void probeSucceedsOnceTheRestartedNodeIsInSync(@TempDir Path data) throws Exception {

@@ -26,13 +26,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scans that need a node of their own: with an archive, old or damaged data, a follower, or limits. */
-@Tag("long")
 @Timeout(180)
 class ScanNodesTest {
     private static final String TOPIC = "scanned";

@@ -17,14 +17,12 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the limit on the total bytes stored in all topics that share a prefix, across brokers. */
 @Timeout(300)
-@Tag("long")
 class StoredBytesQuotaTest {
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
     private static final int PARTITIONS = 12;

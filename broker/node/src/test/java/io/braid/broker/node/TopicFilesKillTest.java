@@ -11,14 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills three controllers and a broker while they write and merge topic files. */
-@Tag("long")
-@Tag("manual")
 @Timeout(600)
 class TopicFilesKillTest {
     private static final String FLUSH_COUNT = "metadata.topics.flush.count";

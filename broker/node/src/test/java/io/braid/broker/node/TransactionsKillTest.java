@@ -23,7 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * see all or none of each transaction's records, and must reach the end of the log.
  */
 @Timeout(300)
-@Tag("long")
-@Tag("manual")
 class TransactionsKillTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 24;

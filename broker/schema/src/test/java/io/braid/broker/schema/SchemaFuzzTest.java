@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Mutates schemas and payloads. The properties braid.schema.seed and braid.schema.rounds select other runs. */
 @Timeout(300)
+@Tag("integration")
 class SchemaFuzzTest {
     private static final int ROUNDS = Integer.getInteger("braid.schema.rounds", 2000);
     private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\w.]+|\\S");

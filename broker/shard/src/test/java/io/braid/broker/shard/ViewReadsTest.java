@@ -35,12 +35,14 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a view with read_committed while the shard changes between the snapshot and the read. */
 @Timeout(120)
+@Tag("integration")
 class ViewReadsTest {
     private static final Uuid VIEW = new Uuid(3, 4);
 

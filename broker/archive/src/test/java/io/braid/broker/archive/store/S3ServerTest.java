@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs against the S3 server that tests/object-storage.sh starts. */
 @EnabledIfSystemProperty(named = "braid.s3.port", matches = "\\d+")
+@Tag("scripted")
 class S3ServerTest extends StoreContract {
     private static final String ENDPOINT = "http://127.0.0.1:" + System.getProperty("braid.s3.port");
 

@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random workers, failovers, moves, snapshots and redrives, with backlogs that overflow every cache, checked against the guarantees. */
+@Tag("integration")
 class QueueModelTest {
     private final Map<Long, Worker> held = new LinkedHashMap<>();
     private final Set<Long> finished = new HashSet<>();

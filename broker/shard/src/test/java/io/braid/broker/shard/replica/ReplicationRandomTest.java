@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs one shard on three brokers with the real controller logic. Images, fetches, responses and proposals are delayed,
  * lost, duplicated and reordered, and brokers crash with or without losing unflushed entries.
  */
+@Tag("integration")
 class ReplicationRandomTest {
     private static final int SEEDS = 60;
     private static final int STEPS = 1000;
