@@ -135,6 +135,7 @@ class MirrorClusterTest {
         for (String topic : source.listTopics().names().get()) {
             clusters.target.awaitInSync(topic, 3);
         }
+        clusters.target.awaitLatestMetadata();
     }
 
     @AfterAll
@@ -261,6 +262,7 @@ class MirrorClusterTest {
 
         Waits.await("the partitions appear")
                 .until(() -> clusters.target.await("m.grown", partition -> true).size() == 5);
+        clusters.target.awaitLatestMetadata(); // another broker may still describe three partitions
         clusters.awaitRecords("m.grown", grown);
         clusters.awaitRecords("m.new", added);
     }
