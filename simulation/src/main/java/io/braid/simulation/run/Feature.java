@@ -31,29 +31,182 @@ import java.util.function.Function;
 
 /** The features that a run combines, in the order in which they start. To add one, write a {@link Workload} and list it here. */
 public enum Feature {
+    /**
+     * Records expire by time and size, with changing limits; DeleteRecords hits all shared topics.
+     *
+     * <p>Checks: only expired records are deleted, and none of an open transaction; deleted records stay deleted.
+     */
     RETENTION(RetentionWorkload::new),
+    /**
+     * A shared topic and a table with tombstones are compacted, sometimes in partial passes, with changing codecs and
+     * lags.
+     *
+     * <p>Checks: the newest committed record of each key survives; a deleted key stays deleted; replaced records are
+     * eventually removed.
+     */
     COMPACTION(CompactionWorkload::new),
+    /**
+     * Partitions move to shared or pinned shards and back, or change their replication factor; some moves are
+     * redirected or cancelled.
+     *
+     * <p>Checks: the source accepts no write after the handover; epochs increase; in the end, only leftovers that a
+     * view reads remain.
+     */
     MOVES(MoveWorkload::new),
+    /**
+     * A group reads a view of the shared topics; other consumers seek at both isolation levels, and look up times and
+     * lag.
+     *
+     * <p>Checks: each record has one offset and one source, and arrives in order, even from added partitions; in the
+     * end, the view and its lookups match the topics.
+     */
     VIEWS(ViewWorkload::new),
+    /**
+     * Topics, some with hundreds of partitions, are created, written immediately, deleted under a producer and
+     * re-created.
+     *
+     * <p>Checks: first batches are stored in order; a re-created topic starts empty; no replica keeps data of a deleted
+     * topic.
+     */
     TOPICS(TopicWorkload::new),
+    /**
+     * Leaders delete empty topics while producers write to them.
+     *
+     * <p>Checks: a topic with an acknowledged record stays; an empty one is deleted.
+     */
     EMPTY_TOPICS(EmptyTopicWorkload::new),
+    /**
+     * With low thresholds, the balancer evens out a skewed load and replaces lost brokers.
+     *
+     * <p>Checks: its moves complete; all other checks still hold.
+     */
     BALANCER(BalancerWorkload::new),
+    /**
+     * A producer writes to more partitions than the state cache holds, while state readers are slow.
+     *
+     * <p>Checks: parked appends keep their order; evicted partitions keep their records.
+     */
     COLD_STATE(ColdStateWorkload::new),
+    /**
+     * Shards move, brokers are cordoned, preferred leaders are elected, and pools gain replicas.
+     *
+     * <p>Checks: all other checks still hold, and every move completes.
+     */
     PLACEMENT(PlacementWorkload::new),
+    /**
+     * Only without other features: an outdated replica replaces a leader that has committed alone.
+     *
+     * <p>Checks: the replicas converge, and other shards lose nothing.
+     */
     UNCLEAN_ELECTIONS(UncleanElections::new),
+    /**
+     * One or two log directories are slow, hanging, full, failing or replaced; nodes die during a change of a file;
+     * reads, indexes, checkpoints and state files are corrupt; flushed entries vanish.
+     *
+     * <p>Checks: all other checks still hold; every replica is repaired, and every demotion ends.
+     */
     DISKS(DiskFaults::new),
+    /**
+     * Each broker's wall clock jumps every few seconds, and is off by up to 10 s.
+     *
+     * <p>Checks: all other checks still hold.
+     */
     CLOCK_JUMPS(ClockJumps::new),
+    /**
+     * Braid's and Kafka's share consumers read topics and a view, with default settings or with ordering, delays,
+     * backoff and isolation that the seed selects; workers accept, release, reject, renew, stall and die; dead letters
+     * lose their responses; memory runs short; an operator adds partitions, deletes records, changes settings,
+     * redrives, resets and deletes.
+     *
+     * <p>Checks: every record is accepted, failed or deleted, and the backlog drains; a confirmed record is not
+     * delivered again, except by the deposed leader of an unordered queue; each key keeps its order; no delivery
+     * precedes its due time or backoff; each dead letter is stored once and intact; {@code read_committed} delivers no
+     * aborted or open record; a successful redrive, reset or deletion is complete.
+     */
     QUEUES(QueueWorkload::new),
+    /**
+     * A second cluster with its own faults copies the shared topics, and others that are grown, configured, purged and
+     * re-created; the source appears as Braid or as Kafka; an operator pauses, alters and promotes the link, sometimes
+     * by force.
+     *
+     * <p>Checks: a copy equals its source, or stops for a cause; settings, group offsets, views, ACLs and quotas
+     * follow; the link deletes no copy that has records; a promotion loses nothing unless it reports that; new records
+     * are stored; the group continues at its offset.
+     */
     MIRRORING(MirrorWorkload::new),
+    /**
+     * All topics are tiered to a store that fails, stalls, and loses or corrupts objects; an operator creates, holds
+     * and verifies restore points, and restores topics and new clusters from them.
+     *
+     * <p>Checks: the objects of every possible leader and restore point exist; no last copy is deleted; replicas repair
+     * lost objects; a restore has every record from before its point, or names the gaps; in the end, everything is
+     * archived and no dead batch or orphan remains.
+     */
     ARCHIVE(ArchiveWorkload::new),
+    /**
+     * Producers of Braid and kafka-clients commit, abort, time out, die and fence each other; the operator fences them
+     * and changes {@code transaction.version}.
+     *
+     * <p>Checks: transactions are atomic, even if their outcome is unknown, and accept no records after their end;
+     * acknowledged markers are committed; decisions survive failovers; no transaction stays open.
+     */
     TRANSACTIONS(TransactionWorkload::new),
+    /**
+     * Plain and transactional commits to up to 600 partitions, with low limits for the heap, log snapshots, and
+     * checkpoints on leaders and followers; offsets expire; offsets, the group and a topic are deleted.
+     *
+     * <p>Checks: the stable offset is the newest committed one; deleted and expired offsets do not return.
+     */
     OFFSETS(OffsetWorkload::new),
+    /**
+     * Consumers of Braid and kafka-clients use either protocol or both, with scans, patterns and a static member; they
+     * leave, stall and die; the operator describes, resets and deletes the group.
+     *
+     * <p>Checks: the group receives every committed record, even from added partitions with {@code
+     * auto.offset.reset=latest}; a partition has one owner; the group becomes stable.
+     */
     GROUPS(GroupWorkload::new),
+    /**
+     * The threads of a streams group join, leave, crash, and start their tasks late.
+     *
+     * <p>Checks: no task is active on two members or runs twice in a process; group epochs survive failovers; no
+     * heartbeat gets a fatal error.
+     */
     STREAMS(StreamsWorkload::new),
+    /**
+     * A client creates, renews, expires and removes delegation tokens, and authenticates with them on random brokers.
+     *
+     * <p>Checks: an expired or removed token never authenticates, even after a failover or restart; a valid token does.
+     */
     TOKENS(TokenWorkload::new),
+    /**
+     * Conditional appends compete with all other producers.
+     *
+     * <p>Checks: a batch is stored only at its expected offset; a rejected batch is never stored.
+     */
     CONDITIONS(ConditionWorkload::new),
+    /**
+     * A producer and a consumer use gateway listeners, sometimes with low limits for held requests.
+     *
+     * <p>Checks: each record is stored once and in order, and is received.
+     */
     GATEWAYS(GatewayWorkload::new),
+    /**
+     * Broker, topic, rule and group settings get values generated from the key tables; topics gain partitions; quotas
+     * change; {@code metadata.version} starts low, if the other features permit it, and rises, immediately if a shard
+     * needs a recovery election; every read-only API is sent in random versions.
+     *
+     * <p>Checks: accepted settings are described, even after failovers; every query gets a response, and none is
+     * UNKNOWN_SERVER_ERROR.
+     */
     OPERATORS(OperatorWorkload::new),
+    /**
+     * All brokers register conflicting schemas concurrently, also during elections; a producer immediately uses each
+     * new id in a validated topic.
+     *
+     * <p>Checks: schemas and ids correspond one to one; no version is incompatible; no acknowledged version is lost or
+     * rejected by a broker.
+     */
     SCHEMAS(SchemaWorkload::new),
     ;
 
