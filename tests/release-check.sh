@@ -31,6 +31,8 @@ for_each_step() {
   for name in answers reports clients; do $step "kafka-$name" tests/judges.sh "$name"; done
   $step containers tests/containers.sh image faults kafka_files
   $step compose tests/containers.sh fleet monitoring migration s3 secure demo
+  $step kubernetes tests/kubernetes/cluster.sh
+  $step release-build tests/release-build.sh
   $step dependency tests/dependency.sh
   $step perf-tools tests/perf.sh
   $step jdk-25 on_jdk_25
@@ -107,7 +109,7 @@ echo "release check of $commit with seed $seed"
 
 # These variables would make the scripts test less, or test another build.
 unset BRAID BRAID_BUILD CLIENTS FIRST_CASE PLANTS PREVIOUS RATE RUNS
-prepare_machine dockerd:docker.io docker-compose debootstrap iptables nft:nftables openssl
+prepare_machine dockerd:docker.io docker-compose debootstrap iptables nft:nftables openssl unzip
 BRAID_CDS=now bin/braid version # builds the distribution if necessary
 
 failed=()
