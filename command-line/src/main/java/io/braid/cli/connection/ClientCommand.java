@@ -25,6 +25,7 @@ public abstract class ClientCommand extends ConsoleCommand {
 
     @Override
     public final Integer call() throws Exception {
+        options.warnOfConflict(console);
         try {
             return super.call();
         } finally {

@@ -143,6 +143,10 @@ public final class ClientOptions {
         return (properties.containsKey(key) || security.properties().containsKey(key)) && ClientSecurity.isOne(key);
     }
 
+    void warnOfConflict(Console console) {
+        security.warnOfConflict(console);
+    }
+
     /** Prints the warnings, given by key, for settings from {@code --property} or {@code --command-config}. */
     public void warn(Console console, Map<String, String> warnings) {
         warnings.forEach((key, warning) -> {

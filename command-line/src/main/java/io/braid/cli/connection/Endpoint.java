@@ -4,9 +4,11 @@ import io.braid.broker.config.HostPort;
 import io.braid.broker.config.InvalidValueException;
 import io.braid.cli.console.CliException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The two kinds of listeners that commands connect to, and how a command finds their addresses. The command line takes
@@ -50,14 +52,30 @@ public enum Endpoint {
      */
     public List<HostPort> resolve(
             String given, Map<String, String> properties, ConfigFile file, Map<String, String> environment) {
+        return resolve(given, properties, file, environment, problem -> {
+            throw CliException.usage(problem);
+        });
+    }
+
+    /**
+     * Resolves the addresses, and falls back to the local node even if the configuration names only the other kind of listener.
+     *
+     * @param onOtherKind receives the problem and its fix before that fallback
+     */
+    public List<HostPort> resolve(
+            String given,
+            Map<String, String> properties,
+            ConfigFile file,
+            Map<String, String> environment,
+            Consumer<String> onOtherKind) {
         if (given != null) {
             return parse(option, given);
         }
         Optional<List<HostPort>> named = find(properties, file, environment);
         String other = (this == BROKERS ? CONTROLLERS : BROKERS).key;
         if (named.isEmpty() && (isSet(properties, other) || isSet(file.properties(), other))) {
-            throw CliException.usage("the client configuration has " + other + ", which this command cannot use: add "
-                    + key + " or pass " + option);
+            onOtherKind.accept("the client configuration has " + other + ", which this command cannot use: add " + key
+                    + " or pass " + option);
         }
         return named.orElseGet(() -> parse(option, local));
     }
@@ -67,6 +85,24 @@ public enum Endpoint {
                 .or(() -> file.explicit() ? find(file.properties(), key) : Optional.empty())
                 .or(() -> find(environment, variable))
                 .or(() -> find(file.properties(), key));
+    }
+
+    /** Returns a warning if a file overrides the environment variable, and the two have no address in common. */
+    Optional<String> conflict(String fileName, Map<String, String> file, Map<String, String> environment) {
+        if (!isSet(file, key) || !isIn(environment) || overlap(file.get(key), environment.get(variable))) {
+            return Optional.empty();
+        }
+        return Optional.of(key + "=" + file.get(key) + " in " + fileName + " overrides " + variable + "="
+                + environment.get(variable) + "; pass " + option + " to choose the cluster");
+    }
+
+    private boolean overlap(String inFile, String inEnvironment) {
+        List<HostPort> used = parse(key, inFile);
+        try {
+            return !Collections.disjoint(used, parse(variable, inEnvironment));
+        } catch (CliException e) {
+            return false; // an invalid variable does not fail a command that ignores it
+        }
     }
 
     /** Returns whether the environment has addresses for this kind of listener. */

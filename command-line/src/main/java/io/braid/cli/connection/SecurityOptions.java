@@ -36,6 +36,7 @@ public final class SecurityOptions {
     private String fileName = "";
     private Endpoint.ConfigFile source;
     private ClientSecurity security;
+    private boolean conflictChecked;
 
     /** @param hasAddress reports, after parsing, whether the command line has an address for the endpoint */
     public SecurityOptions(Endpoint endpoint, BooleanSupplier hasAddress) {
@@ -117,6 +118,15 @@ public final class SecurityOptions {
     private Endpoint.ConfigFile read(String name, boolean explicit) {
         fileName = name;
         return new Endpoint.ConfigFile(name.isEmpty() ? Map.of() : Profiles.read(Path.of(name)), explicit);
+    }
+
+    /** Warns once if the file selects another cluster than the environment, which took precedence in release 0.2.0. */
+    public void warnOfConflict(Console console) {
+        if (file != null && !conflictChecked && !hasAddress.getAsBoolean() && endpoint.isIn(System.getenv())) {
+            conflictChecked = true;
+            endpoint.conflict(file.toString(), source().properties(), System.getenv())
+                    .ifPresent(console::error);
+        }
     }
 
     /** Warns of the file's other properties, for commands that use only its addresses and security settings. */

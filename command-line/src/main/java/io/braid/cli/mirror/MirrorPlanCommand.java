@@ -62,7 +62,8 @@ final class MirrorPlanCommand extends ConsoleCommand {
         MirrorLink link = MirrorLink.of(Uuid.ZERO_UUID, "plan", from, prefixes, MirrorLink.UNLIMITED);
         // The link's own client shows whether the source accepts the settings as a broker would use them.
         try (Admin admin = settings.newAdmin(link.name());
-                Admin here = target.isNamed() ? Admin.create(target.client().connected(Map.of())) : null;
+                Admin here =
+                        target.isNamed() ? Admin.create(target.client(console).connected(Map.of())) : null;
                 Progress progress = Progress.ofOutput(console, "topics")) {
             MirrorPlan plan = new MirrorPlan(link, admin, Optional.ofNullable(here));
             Map<String, Object> total = plan.read(topic -> {

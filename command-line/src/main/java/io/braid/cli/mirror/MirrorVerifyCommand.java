@@ -62,7 +62,7 @@ final class MirrorVerifyCommand extends ConsoleCommand {
             Report report = new Report();
             Totals totals;
             try (report;
-                    Verification verification = new Verification(original, target.client(), wait, report)) {
+                    Verification verification = new Verification(original, target.client(console), wait, report)) {
                 totals = new LinkTopics(client, status, scope, wait, verification, report).verify(original);
             }
             summarize(link, totals, report.differences);

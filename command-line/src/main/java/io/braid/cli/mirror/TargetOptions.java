@@ -33,6 +33,8 @@ abstract class TargetOptions {
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
+    private SecurityOptions security; // created after parsing
+
     /** The options of a command whose {@code --command-config} belongs to the source. */
     static final class WithSource extends TargetOptions {
 
@@ -80,7 +82,8 @@ abstract class TargetOptions {
         console.line(json ? Json.of(fields) : text);
     }
 
-    ClientOptions client() {
+    ClientOptions client(Console console) {
+        security().warnOfConflict(console);
         return ClientOptions.of(bootstrap, security(), json);
     }
 
@@ -98,6 +101,9 @@ abstract class TargetOptions {
     }
 
     private SecurityOptions security() {
-        return SecurityOptions.of(bootstrap, "--target-config", file(), profile);
+        if (security == null) {
+            security = SecurityOptions.of(bootstrap, "--target-config", file(), profile);
+        }
+        return security;
     }
 }

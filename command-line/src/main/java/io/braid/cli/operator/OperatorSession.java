@@ -26,6 +26,7 @@ public record OperatorSession(BootstrapOption bootstrap, SecurityOptions securit
      * @throws CliException if the cluster rejects a request or does not respond
      */
     public void call(Console console, Duration timeout, Work work) throws InterruptedException {
+        security.warnOfConflict(console);
         security.warnOfUnused(console);
         try (OperatorClient client = OperatorClient.connect(brokers(), timeout, security.forBraid(Map.of()))) {
             work.with(client);

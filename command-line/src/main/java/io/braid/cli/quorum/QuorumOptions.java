@@ -82,7 +82,27 @@ final class QuorumOptions {
      * @throws CliException if the controllers reject a request or do not respond
      */
     <T> T call(Console console, Work<T> work) throws InterruptedException {
-        HostPort at = address();
+        return connectAndRun(
+                console, Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv()), work);
+    }
+
+    /**
+     * Runs work that changes nothing. If the configuration names only brokers, it reaches the local controller with a warning,
+     * because that controller may belong to another cluster.
+     */
+    <T> T query(Console console, Work<T> work) throws InterruptedException {
+        List<HostPort> controllers = Endpoint.CONTROLLERS.resolve(
+                controller,
+                Map.of(),
+                security.source(),
+                System.getenv(),
+                problem -> console.error("querying the local controller, because " + problem));
+        return connectAndRun(console, controllers, work);
+    }
+
+    private <T> T connectAndRun(Console console, List<HostPort> controllers, Work<T> work) throws InterruptedException {
+        HostPort at = address(controllers);
+        security.warnOfConflict(console);
         security.warnOfUnused(console);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (QuorumClient client =
@@ -108,12 +128,10 @@ final class QuorumOptions {
                 Optional.of(MutualTls.of(tlsKey, tlsCertificate, tlsAuthority).client()));
     }
 
-    private HostPort address() {
+    private HostPort address(List<HostPort> controllers) {
         if (timeoutSeconds < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
-        List<HostPort> controllers =
-                Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv());
         // Any controller leads to the active one. The last address is not probed, so that the client reports the
         // failure.
         return controllers.subList(0, controllers.size() - 1).stream()

@@ -24,7 +24,7 @@ final class QuorumStatusCommand extends ConsoleCommand {
 
     @Override
     protected void run() throws InterruptedException {
-        QuorumStatusResponse status = options.call(console, client -> client.status());
+        QuorumStatusResponse status = options.query(console, client -> client.status());
         Map<String, Object> quorum = quorum(status);
         List<Map<String, Object>> voters =
                 status.info().voters().stream().map(v -> voter(status, v)).toList();

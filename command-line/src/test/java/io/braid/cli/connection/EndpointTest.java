@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.config.HostPort;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +35,25 @@ class EndpointTest {
                         new Endpoint.ConfigFile(entry("bootstrap.servers", file), explicit),
                         entry("BRAID_BOOTSTRAP", variable)))
                 .containsExactly(HostPort.parse(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a:1, b:1, true", "a:1, invalid, true", "'a:1, SSL://b:1', b:1, false", "a:1, , false", ", b:1, false"})
+    void fileConflictsWithAVariableThatSharesNoAddress(String file, String variable, boolean conflict) {
+        assertThat(Endpoint.BROKERS
+                        .conflict("file", entry("bootstrap.servers", file), entry("BRAID_BOOTSTRAP", variable))
+                        .isPresent())
+                .isEqualTo(conflict);
+    }
+
+    @Test
+    void queryWithAFileOfBrokersSelectsLocalControllerAndWarns() {
+        Endpoint.ConfigFile brokers = new Endpoint.ConfigFile(Map.of("bootstrap.servers", "a:1"), true);
+        List<String> warnings = new ArrayList<>();
+
+        assertThat(Endpoint.CONTROLLERS.resolve(null, Map.of(), brokers, Map.of(), warnings::add))
+                .containsExactly(HostPort.parse("127.0.0.1:9093"));
+        assertThat(warnings).hasSize(1);
     }
 
     @Test
