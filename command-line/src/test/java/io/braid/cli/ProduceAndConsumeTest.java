@@ -11,7 +11,9 @@ import io.braid.cli.console.TestConsole;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -66,11 +68,21 @@ class ProduceAndConsumeTest {
     }
 
     private static Run run(byte[] input, String command) {
-        TestConsole console = new TestConsole(input);
+        return run(new ByteArrayInputStream(input), command);
+    }
+
+    private static Run run(Path input, String command) throws IOException {
+        try (InputStream file = new FileInputStream(input.toFile())) {
+            return run(file, command);
+        }
+    }
+
+    private static Run run(InputStream input, String command) {
+        TestConsole console = new TestConsole();
         List<String> arguments = new ArrayList<>(List.of(command.split(" +")));
         arguments.addAll(List.of("--bootstrap", node.bootstrap()));
         int code = BraidCommand.run(
-                console.console(),
+                new Console(input, console.console().out(), console.console().err()),
                 config -> {
                     throw new AssertionError("unexpected attempt to start a node");
                 },
@@ -405,6 +417,40 @@ class ProduceAndConsumeTest {
         load("narrow --repartition --if-end-is 0", line);
         assertThat(lines("consume narrow --from-beginning --exit-at-end --format %p,%k,%V"))
                 .containsExactly("0,k,-1");
+    }
+
+    private static String dumpOfPartitions(int count) {
+        return IntStream.range(0, count)
+                .mapToObj("{\"partition\":%d,\"value\":\"%<d\"}\n"::formatted)
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void dumpFileIsLoadedOnlyOnceItsTargetHasAllPartitions(@TempDir Path directory) throws IOException {
+        run("", "topics create small --partitions 1");
+        Path dump = Files.writeString(directory.resolve("dump"), dumpOfPartitions(3), StandardCharsets.UTF_16);
+
+        assertThat(run(dump, "produce small --from-json").err())
+                .contains("nothing was written: topic small has no partition 2");
+        run("", "topics alter small --partitions 3");
+        assertThat(run(dump, "produce small --from-json").err()).isEmpty();
+
+        assertThat(consume("small --from-beginning --exit-at-end")).containsExactly("0", "1", "2");
+        Files.writeString(dump, dumpOfPartitions(3) + "{");
+        assertThat(run(dump, "produce truncated --from-json").err()).contains("line 4 ");
+    }
+
+    @Test
+    void pipedDumpNamesTheLineAtWhichToResumeUnlessItIsAtomic() {
+        run("", "topics create piped --partitions 1");
+
+        assertThat(run(dumpOfPartitions(3), "produce piped --from-json --if-end-is 0")
+                        .err())
+                .contains("has no partition 1")
+                .doesNotContain("tail");
+        assertThat(run(dumpOfPartitions(3), "produce piped --from-json").err()).endsWith("tail -n +2\n");
+
+        assertThat(consume("piped --from-beginning --exit-at-end")).containsExactly("0");
     }
 
     @Test

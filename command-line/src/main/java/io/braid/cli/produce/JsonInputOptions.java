@@ -31,6 +31,10 @@ final class JsonInputOptions {
         return enabled;
     }
 
+    boolean keepsPartitions() {
+        return enabled && !repartition;
+    }
+
     /** Rejects these options for input that is not JSON. */
     void requireUnused() {
         if (replacement.isPresent() || repartition) {

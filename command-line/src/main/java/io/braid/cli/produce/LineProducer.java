@@ -69,6 +69,19 @@ final class LineProducer {
         throwIfFailed();
     }
 
+    /** Waits for the lines before the one that could not be sent, and adds to its failure where the user can resume. */
+    CliException finishEarlierLines(CliException failure) {
+        flush.run();
+        throwIfFailed();
+        return lineNumber == 1
+                ? failure
+                : CliException.failed(
+                        failure.getMessage()
+                                + "; all earlier lines were written, so resume the same input with tail -n +"
+                                + lineNumber,
+                        failure);
+    }
+
     private void send(byte[] line) {
         long number = ++lineNumber;
         Optional<ProducerRecord<byte[], byte[]>> parsed;

@@ -54,6 +54,15 @@ final class NewTargets implements AutoCloseable {
         this.autoCreate = autoCreate;
     }
 
+    /** Fails if an existing topic lacks the given partition. Call it before the first record is sent. */
+    void require(String topic, int partition) {
+        OptionalInt count = count(topic);
+        if (count.isPresent() && partition >= count.getAsInt()) {
+            var missing = new PartitionCheck.MissingPartitionException(topic, partition, count.getAsInt());
+            throw CliException.failed("nothing was written: " + missing.getMessage(), missing);
+        }
+    }
+
     /** Returns a sender that passes the records of existing topics through a {@link PartitionCheck}. */
     RecordSender before(RecordSender sender) {
         RecordSender checked = new PartitionCheck(sender, autoCreate);

@@ -10,14 +10,22 @@ import java.util.function.ToIntFunction;
  */
 record PartitionCheck(RecordSender sender, ToIntFunction<String> partitionCounts) implements RecordSender {
 
+    static final class MissingPartitionException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        MissingPartitionException(String topic, int partition, int count) {
+            super("topic " + topic + " has no partition " + partition
+                    + ", because its partition count is " + count + "; give it as many partitions as the source topic"
+                    + " with braid topics create or alter, or pass --repartition");
+        }
+    }
+
     @Override
     public void send(ProducerRecord<byte[], byte[]> record, SendCallback callback) {
         int partition = record.partition().orElse(0);
         int count = partition == 0 ? 1 : partitionCounts.applyAsInt(record.topic());
         if (partition >= count) {
-            throw new IllegalArgumentException("topic " + record.topic() + " has no partition " + partition
-                    + ", because its partition count is " + count + "; give it as many partitions as the source topic"
-                    + " with braid topics create or alter, or pass --repartition");
+            throw new MissingPartitionException(record.topic(), partition, count);
         }
         sender.send(record, callback);
     }

@@ -85,6 +85,9 @@ public final class ProduceCommand extends ClientCommand {
     @Override
     protected void run() throws IOException {
         LineFormat format = delay.applyTo(format(), Clock.system(ZoneId.systemDefault()));
+        Map<String, Integer> highestPartitions = jsonInput.keepsPartitions() && partition.isEmpty()
+                ? DumpScan.highestPartitions(console.in(), format, MAX_LINE_BYTES)
+                : Map.of();
         LineReader lines = lineInput.reader(console.in(), MAX_LINE_BYTES);
         if (end.isPresent() && (end.get() < 0 || !acks.equals("all"))) {
             throw CliException.usage("--if-end-is requires a non-negative offset and --acks all");
@@ -92,6 +95,7 @@ public final class ProduceCommand extends ClientCommand {
         try (EncodingFormat encoding = schemas.applyTo(format, options, topic);
                 Producer<byte[], byte[]> producer = producer();
                 NewTargets targets = new NewTargets(console, options, jsonInput::sourceOf, producer::partitionCount)) {
+            highestPartitions.forEach(targets::require);
             Optional<ConditionalAppendSender> together =
                     end.map(offset -> new ConditionalAppendSender(producer, offset, MAX_REQUEST_BYTES));
             RecordSender target = together.<RecordSender>map(all -> all).orElse(producer::send);
@@ -101,7 +105,12 @@ public final class ProduceCommand extends ClientCommand {
                     encoding,
                     topic,
                     !jsonInput.enabled());
-            sender.sendAll(lines);
+            try {
+                sender.sendAll(lines);
+            } catch (CliException e) {
+                boolean resumable = end.isEmpty() && e.getCause() instanceof PartitionCheck.MissingPartitionException;
+                throw resumable ? sender.finishEarlierLines(e) : e;
+            }
             print(sender);
         }
     }
