@@ -91,6 +91,46 @@ class ClusterRestoreTest {
     }
 
     @Test
+    void schemasKeepTheirIdsAndSettingsAndStillValidate() throws Exception {
+        String point;
+        String subjects;
+        try (var source = TestNode.start(dir.resolve("source"), BackupSupport.settings(store))) {
+            register(source, "t-value", "int");
+            register(source, "hidden", "long");
+            assertThat(register(source, "erased", "float")).contains("id=3");
+            braid(source, "schemas delete hidden");
+            braid(source, "schemas delete erased --permanent");
+            braid(source, "schemas compatibility t-value --set full");
+            braid(source, "topics create t --partitions 1 --config value.schema.validation=payload");
+            assertThat(produce(source, "latest").err()).isEmpty();
+            subjects = braid(source, "schemas list --deleted --json");
+            point = BackupSupport.create(source);
+        }
+        try (var restored = restore(point, 1)) {
+            TestNode node = restored.node(1);
+
+            assertThat(braid(node, "schemas list --deleted --json")).isEqualTo(subjects);
+            assertThat(braid(node, "schemas compatibility t-value")).contains("=FULL");
+            assertThat(produce(node, "none").err()).contains("schema");
+            assertThat(produce(node, "latest").err()).isEmpty();
+            assertThat(braid(node, "consume t --from-beginning --exit-at-end --decode"))
+                    .isEqualTo("7\n7\n");
+            assertThat(register(node, "new", "string")).doesNotContainPattern(" id=[123]\\b");
+        }
+    }
+
+    private String register(TestNode node, String subject, String type) throws IOException {
+        return braid(
+                node,
+                "schemas register " + subject + " " + Files.writeString(dir.resolve("schema.avsc"), '"' + type + '"'));
+    }
+
+    private static CommandLineRun produce(TestNode node, String schema) {
+        return CommandLineRun.withInput(
+                "7\n", "produce", "t", "--value-schema", schema, "--bootstrap", node.bootstrap());
+    }
+
+    @Test
     void holdThroughAnyBrokerDelaysErasure() throws Exception {
         try (var cluster = TestCluster.inThisJvm(dir.resolve("source"), 2, BackupSupport.settings(store))) {
             TestNode node = cluster.node(2);

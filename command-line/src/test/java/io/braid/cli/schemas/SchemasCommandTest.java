@@ -8,6 +8,9 @@ import io.braid.cli.CommandLineRun;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -156,6 +159,26 @@ class SchemasCommandTest {
             assertThat(consume("devices.eu.2 --no-decode")).contains("tea").doesNotContain("item");
         } finally {
             System.clearProperty("braid.terminals");
+        }
+    }
+
+    @Test
+    void unreachableRegistryLeavesRawBytesAndOneWarning() throws IOException {
+        String records = "\0\0\0\0\1first\n\0\0\0\0\1second\nplain\n";
+        succeed(records, "produce undecoded --partition 0");
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+
+            CommandLineRun run = run(
+                    "",
+                    "consume undecoded -o 0 -e --decode --property schema.registry.url=http://127.0.0.1:"
+                            + notListening.getLocalPort());
+
+            assertThat(run.out()).as(run.err()).isEqualTo(records);
+            assertThat(run.err())
+                    .contains("raw bytes are printed", "schema.registry.")
+                    .hasLineCount(1);
+            assertThat(run.code()).isZero();
         }
     }
 
