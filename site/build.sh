@@ -31,7 +31,7 @@ files "${manual[@]}" 'tests/*.md' | tar -cf - -T - | tar -xf - -C $source
 cp site/node_modules/iframe-worker/shim/index.js $source/assets/iframe-worker.js
 site/.venv/bin/python -B -m mkdocs build --config-file site/mkdocs.yml || fail "MkDocs reported the problems above"
 
-# MkDocs does not see the links in messages, alert rules, comments and HTML tags.
+# MkDocs does not see the links in messages, alert rules and comments.
 while IFS=: read -r file link; do
   page=${link%#*}
   html=${page/README.md/index.md}
