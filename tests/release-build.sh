@@ -55,8 +55,8 @@ for example in dependency junit; do
   quietly ${MVN:-mvn -B -ntp} "-Dmaven.repo.local=$work/repository" -f "$work/braid-$version/tests/$example" test-compile
 done
 producer=$work/repository/io/braid/braid-client-producer/$version/braid-client-producer-$version
-quietly unzip -l "$producer-sources.jar" '*/BraidProducer.java'
-quietly unzip -l "$producer-javadoc.jar" '*/BraidProducer.html'
+quietly unzip -l "$producer-sources.jar" io/braid/client/producer/Producer.java
+quietly unzip -l "$producer-javadoc.jar" io/braid/client/producer/Producer.html
 echo "ok: the example projects compile with the clients archive, which has sources and Javadoc"
 
 # Each build also uses another temporary directory.
