@@ -8,7 +8,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 braid=${BRAID:-$root/bin/braid}
 default=(fleet silent-braid silent-kafka groups views queues routing validation archive-reads archive-upload archive-size
   archive-restore mirror embedded)
-slow=(replicas topics idle-topics peers large-clusters) # These run only if named.
+slow=(replicas topics idle-topics stability peers large-clusters) # These run only if named.
 die() { echo "features: $*" >&2; exit 2; }
 
 out=braid-features tiny='' steps=()
@@ -42,7 +42,7 @@ measure() {
     fleet) tool fleet append restart --beside-kafka "$kafka" --limit 120 \
       '--sizes 1000,10000,100000,1000000,10000000 --warm-up 60 --seconds 30' "--sizes 20 --rate 500 $short" ;;
     replicas)
-      for layout in 1:60 3:60 3:18; do
+      for layout in 1:16 3:60 3:18; do
         tool fleet append --replicas "${layout%:*}" --set "shards.per.pool=${layout#*:}" \
           '--sizes 3000000 --rate 10000 --warm-up 90 --seconds 30' "--sizes 20 --rate 500 $short" || return
       done
@@ -56,6 +56,7 @@ measure() {
       ;;
     silent-*) tool partitions --broker "${1#silent-}" --kafka-home "$kafka" --nodes 3 --counts 0 --loaded 12 --silent \
       --kill-controller '--rate 400 --before 20 --after 25' '--rate 24 --before 2 --after 15' ;;
+    stability) tool stability '--minutes 30' '--minutes 0.1' ;;
     groups) tool pipeline '--sizes 1000,1000000 --warm-up 40 --seconds 20' "--sizes 100 --rate 100 $short" ;;
     views) tool views --members 3 --seconds 1 '--topics 1000000 --reps 3' '--topics 1000 --reps 1 --rate 100' ;;
     queues) tool queue --beside-kafka "$kafka" '--workers 10' "--workers 2 --rate 100 $short" ;;
@@ -67,7 +68,7 @@ measure() {
     archive-restore) tool archive restore '' '--topics 2000 --records 2' ;;
     mirror) tool mirror --kafka-home "$kafka" --compression lz4 --reps 1 '' '--gb 0.3' ;;
     embedded) sized "$root/perf/embedded/run.sh" 5 1 ;;
-    peers) sized "$root/perf/peers/run.sh" --record-bytes 100 --limit 60 '--counts 1000' '--counts 200' ;;
+    peers) sized "$root/perf/peers/run.sh" --record-bytes 100 --limit 150 '--counts 1000,500000' '--counts 200' ;;
     large-clusters) BRAID_HEAP=5g sized "$braid" simulate scale --no-series \
       '' '--brokers 20 --shards 200 --topics 100 --partitions 10000 --clients 10' ;;
   esac
