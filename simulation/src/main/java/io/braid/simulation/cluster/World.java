@@ -20,6 +20,9 @@ import java.util.function.Supplier;
 /** Everything that the clusters and clients of one run share. Only one thread runs at a time, so nothing needs a lock. */
 public final class World {
     private static final long POLL_MS = 100;
+    /** A classic consumer awaits JoinGroup for its max.poll.interval.ms, even if the coordinator has lost power. */
+    public static final int JOIN_TIMEOUT_MS = 60_000;
+
     private static final long PATIENCE_MS = 150_000;
 
     public final Timeline timeline = new Timeline();

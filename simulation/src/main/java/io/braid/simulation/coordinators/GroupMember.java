@@ -7,6 +7,7 @@ import io.braid.client.consumer.RebalanceListener;
 import io.braid.client.consumer.group.GroupProtocol;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Reader;
 import java.time.Duration;
@@ -109,7 +110,13 @@ final class GroupMember {
         instanceId.ifPresent(id -> config.put("group.instance.id", id));
         config.putAll(
                 classic
-                        ? Map.of("session.timeout.ms", SESSION_MS, "heartbeat.interval.ms", HEARTBEAT_MS)
+                        ? Map.of(
+                                "session.timeout.ms",
+                                SESSION_MS,
+                                "heartbeat.interval.ms",
+                                HEARTBEAT_MS,
+                                "max.poll.interval.ms",
+                                World.JOIN_TIMEOUT_MS)
                         : Map.of(
                                 "group.protocol",
                                 "consumer",

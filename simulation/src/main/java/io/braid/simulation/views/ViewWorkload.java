@@ -70,7 +70,14 @@ public final class ViewWorkload implements Workload {
 
     private void follow() throws InterruptedException {
         var consumer = cluster.kafkaConsumer(
-                "group.id", GROUP, "isolation.level", "read_committed", "metadata.max.age.ms", 3_000);
+                "group.id",
+                GROUP,
+                "isolation.level",
+                "read_committed",
+                "metadata.max.age.ms",
+                3_000,
+                "max.poll.interval.ms",
+                World.JOIN_TIMEOUT_MS);
         consumer.subscribe(List.of(VIEW));
         while (true) {
             // A rebalance between two polls may rewind the consumer.
