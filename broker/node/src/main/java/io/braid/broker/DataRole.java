@@ -73,6 +73,7 @@ final class DataRole implements Component {
                 node.config().requests().rackAwareFetch(),
                 node.shards(),
                 node.metadata(),
+                node::hasLiveSession,
                 node.pools().coldReads(),
                 new FetchLimits(
                         node.config().requests().fetchMaxBytes(),

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -62,6 +63,7 @@ public final class FetchHandler implements ApiHandler {
             boolean rackAware,
             Shards shards,
             MetadataSource metadata,
+            BooleanSupplier hasLiveSession,
             Executor readers,
             FetchLimits limits,
             TrafficListener traffic,
@@ -70,6 +72,7 @@ public final class FetchHandler implements ApiHandler {
         this.service = new FetchService(
                 shards,
                 metadata,
+                hasLiveSession,
                 new TopicNames(),
                 new ReplicaSelector(brokerId, rackAware),
                 readers,

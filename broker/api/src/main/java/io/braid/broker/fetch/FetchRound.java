@@ -5,6 +5,7 @@ import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
+import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.ClusterImage;
@@ -201,7 +202,15 @@ final class FetchRound {
                         params.readsFromFollower(),
                         interest,
                         cold,
-                        now -> p.onSnapshot(now, params.committed()));
+                        now -> p.onSnapshot(guardEnd(now, p), params.committed()));
+    }
+
+    /** An isolated leader's log may be outdated, so it must not make a consumer that is ahead of it reset its position. */
+    private PartitionSnapshot guardEnd(PartitionSnapshot snapshot, FetchPartition p) {
+        boolean ahead = snapshot.error() == Errors.NONE && p.fetchOffset() > snapshot.highWatermark();
+        return ahead && !service.hasLiveSession().getAsBoolean()
+                ? PartitionSnapshot.failed(Errors.OFFSET_NOT_AVAILABLE, snapshot.leaderEpoch())
+                : snapshot;
     }
 
     private void awaitImage() {

@@ -7,10 +7,12 @@ import io.braid.image.ClusterImage;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * The components that the fetches of all connections share. Thread-safe.
  *
+ * @param hasLiveSession false while the controllers are unreachable, and may have elected other leaders
  * @param names the topic name cache for view readers
  * @param readers runs reads that may block on disk
  * @param waiting the number of rounds that are waiting for data, for metrics
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 record FetchService(
         ShardAccess shards,
         MetadataSource metadata,
+        BooleanSupplier hasLiveSession,
         TopicNames names,
         ReplicaSelector selector,
         Executor readers,
@@ -28,7 +31,16 @@ record FetchService(
     /** Returns the same service with a budget that also tracks the bytes held by one connection. */
     FetchService forConnection() {
         return new FetchService(
-                shards, metadata, names, selector, readers, allocator, limits, budget.forConnection(), waiting);
+                shards,
+                metadata,
+                hasLiveSession,
+                names,
+                selector,
+                readers,
+                allocator,
+                limits,
+                budget.forConnection(),
+                waiting);
     }
 
     ClusterImage image() {

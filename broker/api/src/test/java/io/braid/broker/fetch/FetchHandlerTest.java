@@ -45,6 +45,7 @@ class FetchHandlerTest {
             false,
             null,
             new NoTopics(),
+            () -> true,
             Runnable::run,
             new FetchLimits(1 << 20, new SharedBudget("slots", 10, false), SharedBudget.UNLIMITED, 1000, 1 << 20),
             new Unheard(),

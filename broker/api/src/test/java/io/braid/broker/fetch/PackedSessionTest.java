@@ -69,9 +69,12 @@ class PackedSessionTest {
     private final Map<Integer, Long> highWatermarks = new HashMap<>();
     private final ArrayDeque<Runnable> delayedRemovals = new ArrayDeque<>();
     private final FetchSession session = new FetchSession(1, false, Runnable::run);
+    private final Map<Integer, Errors> errors = new HashMap<>();
+    private boolean hasLiveSession = true;
     private final FetchService service = new FetchService(
             this::read,
             new Metadata(),
+            () -> hasLiveSession,
             new TopicNames(),
             new ReplicaSelector(1, false),
             Runnable::run,
@@ -99,6 +102,19 @@ class PackedSessionTest {
 
         assertThat((usedHeap() - before) / partitions).isLessThanOrEqualTo(48);
         assertThat(session.heapBytes() / session.size()).isEqualTo(48);
+    }
+
+    @Test
+    void isolatedLeaderDoesNotReportALaterOffsetAsOutOfRange() {
+        hasLiveSession = false;
+        list(6);
+        session.addOrGet(key(7)).update(10, 1, -1, -1);
+        round();
+        assertThat(errors).isEqualTo(Map.of(7, Errors.OFFSET_NOT_AVAILABLE));
+
+        hasLiveSession = true;
+        round();
+        assertThat(errors).isEqualTo(Map.of(7, Errors.OFFSET_OUT_OF_RANGE));
     }
 
     @Test
@@ -261,6 +277,9 @@ class PackedSessionTest {
                         ReadQuota.NONE,
                         found -> found.forEach(p -> {
                             reported.add(p.key().partition());
+                            if (p.error() != Errors.NONE) {
+                                errors.put(p.key().partition(), p.error());
+                            }
                             p.markSent();
                         }))
                 .start();

@@ -34,7 +34,7 @@ public record PartitionSnapshot(
     /** The snapshot of a copy that clients no longer use. */
     static final PartitionSnapshot MOVED_AWAY = failed(Errors.NOT_LEADER_OR_FOLLOWER, -1);
 
-    static PartitionSnapshot failed(Errors error, int leaderEpoch) {
+    public static PartitionSnapshot failed(Errors error, int leaderEpoch) {
         return new PartitionSnapshot(
                 error, leaderEpoch, -1, -1, -1, AbortedRanges.NONE, false, false, Optional.empty());
     }
