@@ -158,11 +158,12 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         BitSet shown = describable(caller, names, memory);
         Iterable<TopicImage> visible = () -> select(all, shown, topic -> topic);
         int maxPartitions = maxPartitions(visible, view, version, memory);
+        MetadataTopics topics = new MetadataTopics(view, version);
         boolean operations = wantsOperations(version, request);
         return new StreamedMetadataResponse(
                 frame(caller, version, request, view),
                 shown.cardinality(),
-                () -> select(all, shown, topic -> describe(caller, version, operations, view, topic, maxPartitions)));
+                () -> select(all, shown, topic -> describe(caller, operations, topics, topic, maxPartitions)));
     }
 
     /** Returns the indexes of the names that the caller may describe, and fails as soon as they cannot fit. */
@@ -215,6 +216,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         request.topics().forEach(topic -> ids.add(topic.topicId()));
         ids.remove(Uuid.ZERO_UUID);
         int maxPartitions = maxPartitions(visible(caller, ids, view.image()::topic), view, version, memory);
+        MetadataTopics topics = new MetadataTopics(view, version);
         for (Uuid id : ids) {
             Optional<TopicImage> topic = view.image().topic(id);
             if (topic.isEmpty()) {
@@ -224,8 +226,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                         .add(noTopic(Errors.TOPIC_AUTHORIZATION_FAILED, null).setTopicId(id));
             } else {
                 response.topics()
-                        .add(describe(
-                                caller, version, wantsOperations(version, request), view, topic.get(), maxPartitions));
+                        .add(describe(caller, wantsOperations(version, request), topics, topic.get(), maxPartitions));
             }
         }
         return response;
@@ -259,6 +260,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
             ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
         int maxPartitions = maxPartitions(visible(caller, names, view.image()::topic), view, version, memory);
+        MetadataTopics topics = new MetadataTopics(view, version);
         MetadataResponseData response = frame(caller, version, request, view);
         for (String name : names) {
             if (!mayDescribe(caller, name)) {
@@ -268,8 +270,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
             Optional<TopicImage> topic = view.image().topic(name);
             if (topic.isPresent()) {
                 response.topics()
-                        .add(describe(
-                                caller, version, wantsOperations(version, request), view, topic.get(), maxPartitions));
+                        .add(describe(caller, wantsOperations(version, request), topics, topic.get(), maxPartitions));
             } else if (request.allowAutoTopicCreation()
                     && autoCreate.test(view.image(), name)
                     && !mayCreate(caller, name)) {
@@ -332,15 +333,15 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     }
 
     private MetadataResponseTopic describe(
-            Caller caller, short version, boolean operations, ListenerView view, TopicImage topic, int maxPartitions) {
-        MetadataResponseTopic response = new MetadataResponseTopic()
+            Caller caller, boolean operations, MetadataTopics topics, TopicImage topic, int maxPartitions) {
+        boolean fits = topic.partitionCount() <= maxPartitions;
+        MetadataResponseTopic response = (fits ? topics.withPartitions(topic) : new MetadataResponseTopic())
                 .setName(topic.name())
                 .setTopicId(topic.id())
                 .setIsInternal(topic.internal());
-        if (topic.partitionCount() > maxPartitions) {
+        if (!fits) {
             return response.setErrorCode(Errors.POLICY_VIOLATION.code());
         }
-        response.setPartitions(new MetadataPartitions(view, topic, version));
         if (operations) {
             response.setTopicAuthorizedOperations(
                     authorizer.allowedOperations(caller, ResourceType.TOPIC, topic.name()));

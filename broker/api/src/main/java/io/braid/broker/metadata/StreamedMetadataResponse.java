@@ -63,7 +63,7 @@ final class StreamedMetadataResponse extends MetadataResponseData {
         int tail = tailSize(version);
         int head = outer.buffer().limit() - tail - lengthSize(0, version);
         writable.writeByteArray(java.util.Arrays.copyOfRange(bytes, 0, head));
-        writeLength(writable, version);
+        writeLength(writable, topicCount, version);
         Iterator<MetadataResponseTopic> topics = streamed.iterator();
         while (topics.hasNext()) {
             ObjectSerializationCache chunkCache = new ObjectSerializationCache();
@@ -87,15 +87,15 @@ final class StreamedMetadataResponse extends MetadataResponseData {
                 .setErrorCode(errorCode());
     }
 
-    private void writeLength(Writable writable, short version) {
+    static void writeLength(Writable writable, int count, short version) {
         if (isFlexible(version)) {
-            writable.writeUnsignedVarint(topicCount + 1);
+            writable.writeUnsignedVarint(count + 1);
         } else {
-            writable.writeInt(topicCount);
+            writable.writeInt(count);
         }
     }
 
-    private static int lengthSize(int count, short version) {
+    static int lengthSize(int count, short version) {
         return isFlexible(version) ? ByteUtils.sizeOfUnsignedVarint(count + 1) : Integer.BYTES;
     }
 

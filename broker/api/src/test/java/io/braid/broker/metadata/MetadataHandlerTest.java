@@ -7,10 +7,13 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.admin.Fixture;
 import io.braid.broker.handler.GatewayView;
 import io.braid.controller.Command;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
 import io.braid.image.ResourceName;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +100,46 @@ class MetadataHandlerTest {
                 assertThat(partition.replicaNodes()).containsExactly(1);
                 assertThat(partition.isrNodes()).containsExactly(1);
                 assertThat(partition.offlineReplicas()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void wideTopicsEncodeLikeTheGeneratedClass() {
+        cluster.create("early", 1);
+        cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
+        long epoch = cluster.controller.addBroker(3, Fixture.LISTENER, "broker-3", 9092);
+        Placement early = cluster.topic("early").placements().last();
+        Placement late = cluster.create("late", 1).placements().last();
+        cluster.controller.apply(new Command.FenceBroker(3, epoch));
+        ListenerView view = new ListenerView(cluster.image(), Fixture.LISTENER, 1, ShardReadiness.ALWAYS);
+        // The second placement has a shard that does not exist, so its entries differ in size.
+        Placements placements = Placements.of(early).and(new Placement(3, late.poolId(), 0, 1, late.modulus() + 1));
+
+        for (short version : ApiKeys.METADATA.allVersions()) {
+            MetadataTopics topics = new MetadataTopics(view, version);
+            for (int count : new int[] {4, 126, 127, 1_000, 1_001, 70_000}) {
+                TopicImage topic = new TopicImage(
+                        new Uuid(1, 2),
+                        "wide",
+                        count,
+                        false,
+                        placements,
+                        cluster.topic("late").configs());
+                MetadataResponseTopic wide = topics.withPartitions(topic)
+                        .setName("wide")
+                        .setTopicId(topic.id())
+                        .setIsInternal(true);
+                if (version >= 8) {
+                    wide.setTopicAuthorizedOperations(77);
+                }
+
+                ByteBuffer expected = MessageUtil.toByteBufferAccessor(wide.duplicate(), version)
+                        .buffer();
+                assertThat(MessageUtil.toByteBufferAccessor(wide, version).buffer())
+                        .as("version %d, %d partitions", version, count)
+                        .isEqualTo(expected);
+                assertThat(wide.size(new ObjectSerializationCache(), version)).isEqualTo(expected.remaining());
             }
         }
     }
