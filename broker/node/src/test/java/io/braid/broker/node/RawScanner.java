@@ -100,10 +100,14 @@ final class RawScanner implements AutoCloseable {
         return send(FOREVER_MS).join().results().get(0).shards().get(0);
     }
 
+    /** Retries as a client does, because a background merge can replace a segment during the request. */
     LocateOffsetsResponse locate(boolean othersAtEnd, PartitionOffset... offsets) {
-        return (LocateOffsetsResponse) call(new LocateOffsetsRequest(
-                        topic.id(), partitions, shards(), List.of(offsets), othersAtEnd, readCommitted))
-                .join();
+        LocateOffsetsRequest request = new LocateOffsetsRequest(
+                topic.id(), partitions, shards(), List.of(offsets), othersAtEnd, readCommitted);
+        return Waits.await("LocateOffsets needs no retry")
+                .until(
+                        () -> (LocateOffsetsResponse) call(request).join(),
+                        response -> response.error() != Errors.OFFSET_NOT_AVAILABLE);
     }
 
     CompletableFuture<ApiMessage> call(ApiMessage request) {
