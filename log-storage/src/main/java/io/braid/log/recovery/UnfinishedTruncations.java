@@ -61,6 +61,10 @@ final class UnfinishedTruncations {
         if (toLsn == ANY_LSN) {
             return;
         }
+        // A killed process may have left the entry in the page cache. Without it, a partial cut would look like a loss.
+        DurableFiles.force(path);
+        DurableFiles.force(path.getParent());
+        DurableFiles.force(files.directory());
         for (Candidate earlier : before) {
             if (earlier.endLsn() > toLsn && Files.exists(earlier.path())) {
                 cut(earlier, toLsn);

@@ -55,6 +55,12 @@ class LogSimulationTest {
     }
 
     /** The fingerprint covers every line of the trace, and thus the checksum of every write. */
+    /** In this seed, a truncation's fsync fails, and the power fails while recovery completes the truncation. */
+    @Test
+    void recoveryMakesATruncationDurableBeforeItRemovesEntries() {
+        assertThat(run(8031).violation()).isNull();
+    }
+
     @Test
     void seedGivesTheSameTraceInAnotherJvm() throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
