@@ -88,9 +88,12 @@ public final class EmbeddedBraid implements AutoCloseable {
                 // Each shard costs files and fsyncs. With two, tests cannot depend on the order of a single log.
                 "shards.per.pool",
                 "2");
-        node = await(onNodeThread(() -> loader.loadClass(NODE_CLASS)
+        CompletableFuture<Object> started = onNodeThread(() -> loader.loadClass(NODE_CLASS)
                 .getConstructor(Map.class, Map.class)
-                .newInstance(defaults, settings)));
+                .newInstance(defaults, settings));
+        KafkaClasses.initializeForNode(loader);
+        KafkaClasses.initializeForClients(EmbeddedBraid.class.getClassLoader());
+        node = await(started);
         // After a fatal error the node must stop serving, as a process would by exiting.
         var unused = onNodeThread(() -> {
             call("awaitStopped");

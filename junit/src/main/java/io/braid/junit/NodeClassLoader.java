@@ -55,6 +55,7 @@ final class NodeClassLoader extends URLClassLoader {
                 }
                 NodeClassLoader loader = new NodeClassLoader(urls.toArray(URL[]::new));
                 JdkPackages.openTo(loader.getUnnamedModule());
+                KafkaClasses.initializeTypes(loader);
                 instance = loader;
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot unpack the node's libraries: " + e.getMessage(), e);
