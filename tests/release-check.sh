@@ -22,6 +22,7 @@ for_each_step() {
   for name in rolling grow moves disaster; do
     $step "chaos-$name" bin/braid chaos --scenario "$name" --minutes 1 --seed "$seed"
   done
+  $step chaos-standby bin/braid chaos --scenario standby --minutes 3 --seed "$seed"
   $step mirror tests/mirror.sh
   for name in 2.4.1 4.3.1; do $step "mirror-kafka-$name" tests/mirror-sources.sh "$name"; done
   $step upgrades tests/releases.sh

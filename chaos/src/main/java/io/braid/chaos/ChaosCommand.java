@@ -161,6 +161,8 @@ public final class ChaosCommand extends PerfCommand {
                         plan,
                         scenario(new DisasterRun(plan, scenarios, this::progress))
                                 .valid());
+            case ScenarioOptions.STANDBY ->
+                finish(plan, scenario(new StandbyRun(plan, this::progress)).valid());
             case ScenarioOptions.MOVES ->
                 finish(
                         plan,
@@ -284,7 +286,7 @@ public final class ChaosCommand extends PerfCommand {
         }
         rejectIf(
                 !ScenarioOptions.ALL.contains(scenarios.scenario),
-                "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow, disaster or moves");
+                "unknown scenario '" + scenarios.scenario + "'; use chaos, rolling, grow, disaster, moves or standby");
         if (scenarios.plans != null) {
             chosenPlans();
             rejectIf(nodes != 3 || !BraidMachines.networkCanBeCut(), "--plans requires Linux and exactly 3 nodes");
@@ -308,12 +310,13 @@ public final class ChaosCommand extends PerfCommand {
                                 || !scenarios.scenario.equals(ScenarioOptions.CHAOS)),
                 "--gateways cannot be combined with --kafka-home, --plans or --scenario");
         boolean disaster = scenarios.scenario.equals(ScenarioOptions.DISASTER);
+        boolean standby = scenarios.scenario.equals(ScenarioOptions.STANDBY);
         boolean moves = scenarios.scenario.equals(ScenarioOptions.MOVES);
         rejectIf(
                 moves && (nodes < 3 || scenarios.moves < 1 || library != ClientKind.KAFKA),
                 "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves");
         rejectIf(
-                (disaster || moves)
+                (disaster || moves || standby)
                         && (noStore
                                 || noTransactions
                                 || planted != PlantedBug.NONE
@@ -342,7 +345,7 @@ public final class ChaosCommand extends PerfCommand {
                 !noTransactions && planted == PlantedBug.NONE,
                 gateways || planted == PlantedBug.SENT_TWICE,
                 (!noMix || planted == PlantedBug.PLAIN_QUEUES) && mixApplies(planted),
-                disaster || (!noStore && !noMix && planted == PlantedBug.NONE && mixApplies(planted)),
+                disaster || standby || (!noStore && !noMix && planted == PlantedBug.NONE && mixApplies(planted)),
                 settings);
     }
 

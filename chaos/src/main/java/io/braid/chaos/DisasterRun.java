@@ -1,10 +1,6 @@
 package io.braid.chaos;
 
 import io.braid.chaos.cluster.BraidMachines;
-import io.braid.chaos.fault.Fault;
-import io.braid.chaos.fault.FaultLog;
-import io.braid.chaos.fault.Nemesis;
-import io.braid.chaos.fault.Schedule;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.load.Load;
 import io.braid.chaos.load.TransactionalLoad;
@@ -13,11 +9,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Takes restore points under load and process faults, destroys all nodes and their disks, restores one point into a new
@@ -91,10 +85,7 @@ final class DisasterRun extends ScenarioRun {
                     faults.note(e.getMessage()); // A backup may fail during a fault.
                 }
             });
-            Set<Fault> chosen =
-                    plan.faults().stream().filter(Fault::isProcessFault).collect(Collectors.toSet());
-            new Nemesis(cluster, admin, Optional.empty(), new FaultLog(history, "nemesis", log))
-                    .run(Schedule.of(plan.seed(), plan.nodes(), plan.lengthMs(), chosen), this::recordExits);
+            injectProcessFaults(cluster, plan.seed(), plan.lengthMs());
             backups.throwIfFailed();
         }
     }

@@ -14,7 +14,8 @@ final class ScenarioOptions {
     static final String GROW = "grow";
     static final String DISASTER = "disaster";
     static final String MOVES = "moves";
-    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES);
+    static final String STANDBY = "standby";
+    static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES, STANDBY);
 
     @Option(
             names = "--scenario",
@@ -22,7 +23,8 @@ final class ScenarioOptions {
             defaultValue = CHAOS,
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
                     + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
-                    + " restores a backup; moves: moves one partition repeatedly while nodes are killed.")
+                    + " restores a backup; moves: moves one partition repeatedly while nodes are killed;"
+                    + " standby: links a second cluster, kills nodes of both, and promotes it.")
     String scenario;
 
     @Option(

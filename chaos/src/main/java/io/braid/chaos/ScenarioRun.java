@@ -3,7 +3,10 @@ package io.braid.chaos;
 import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.cluster.ClusterAdmin;
+import io.braid.chaos.fault.Fault;
 import io.braid.chaos.fault.FaultLog;
+import io.braid.chaos.fault.Nemesis;
+import io.braid.chaos.fault.Schedule;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.load.Clients;
@@ -15,10 +18,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The part that all scenarios share: it owns the cluster, its clients and the history, and checks that history at the
@@ -38,6 +46,7 @@ abstract class ScenarioRun {
 
     private final String process;
     private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final List<NodeCluster> clusters = new ArrayList<>();
     private NodeCluster nodes;
     ClusterAdmin admin;
 
@@ -59,7 +68,9 @@ abstract class ScenarioRun {
             try {
                 execute();
                 recordExits();
-                recordInternalErrors();
+                for (NodeCluster cluster : clusters) {
+                    recordInternalErrors(cluster);
+                }
             } finally {
                 closeCluster();
             }
@@ -70,6 +81,7 @@ abstract class ScenarioRun {
     /** Takes ownership of a cluster that has not started yet. */
     final <C extends NodeCluster> C own(C cluster) {
         nodes = cluster;
+        clusters.add(cluster);
         Thread hook = new Thread(cluster::close);
         Runtime.getRuntime().addShutdownHook(hook);
         onClose(() -> Runtime.getRuntime().removeShutdownHook(hook));
@@ -81,6 +93,13 @@ abstract class ScenarioRun {
     final void startNodes() throws IOException, InterruptedException {
         log.accept("starting " + nodes.size() + " nodes in " + plan.directory());
         nodes.start();
+        connect();
+    }
+
+    /** Directs later calls to another running cluster of this scenario. */
+    final void select(NodeCluster cluster) {
+        nodes = cluster;
+        admin.close();
         connect();
     }
 
@@ -128,6 +147,14 @@ abstract class ScenarioRun {
         return load;
     }
 
+    /** Injects those of the plan's faults that affect processes. */
+    final void injectProcessFaults(BraidMachines cluster, long seed, long lengthMs)
+            throws IOException, InterruptedException {
+        Set<Fault> chosen = plan.faults().stream().filter(Fault::isProcessFault).collect(Collectors.toSet());
+        new Nemesis(cluster, admin, Optional.empty(), new FaultLog(history, "nemesis", log))
+                .run(Schedule.of(seed, plan.nodes(), lengthMs, chosen), this::recordExits);
+    }
+
     final void awaitReady(int node) throws InterruptedException {
         if (!nodes.awaitReady(node, RECOVERY)) {
             faults.stuck("node " + node + " did not become ready");
@@ -142,11 +169,11 @@ abstract class ScenarioRun {
         admin.awaitInSync(RECOVERY).ifPresent(faults::stuck);
     }
 
-    private void recordInternalErrors() throws IOException {
-        if (nodes instanceof BraidMachines braid) {
+    private void recordInternalErrors(NodeCluster cluster) throws IOException {
+        if (cluster instanceof BraidMachines braid) {
             for (int node = 1; node <= braid.size(); node++) {
                 for (String line : InternalErrors.in(braid.log(node))) {
-                    history.note(Op.Note.Kind.ERROR, "node " + node, line);
+                    history.note(Op.Note.Kind.INTERNAL_ERROR, "node " + node, line);
                 }
             }
         }
@@ -154,7 +181,9 @@ abstract class ScenarioRun {
 
     /** Records each unexpected node exit as an anomaly. */
     final void recordExits() {
-        for (String exit : nodes.unexpectedExits()) {
+        for (String exit : clusters.stream()
+                .flatMap(cluster -> cluster.unexpectedExits().stream())
+                .toList()) {
             history.note(Op.Note.Kind.DIED, process, exit);
             log.accept(exit);
         }

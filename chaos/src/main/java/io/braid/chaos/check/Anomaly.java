@@ -43,6 +43,8 @@ public enum Anomaly {
     OUT_OF_RANGE,
     /** A node exited unexpectedly. */
     NODE_DIED,
+    /** A node logged that an unexpected exception failed a request. */
+    INTERNAL_ERROR,
     /** The cluster or a client did not recover in time after all faults were healed. */
     NOT_RECOVERED,
     /** A read_committed reader returned a record before the producer requested the commit. */

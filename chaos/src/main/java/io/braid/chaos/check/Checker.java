@@ -166,6 +166,7 @@ public final class Checker implements OpVisitor {
             case OUT_OF_RANGE -> anomalies.add(Anomaly.OUT_OF_RANGE, text);
             case CORRUPT -> anomalies.add(Anomaly.FABRICATED, text);
             case DIED -> anomalies.add(Anomaly.NODE_DIED, text);
+            case INTERNAL_ERROR -> anomalies.add(Anomaly.INTERNAL_ERROR, text);
             case STUCK -> anomalies.add(Anomaly.NOT_RECOVERED, text);
         }
     }

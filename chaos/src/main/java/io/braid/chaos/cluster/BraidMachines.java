@@ -177,7 +177,8 @@ public final class BraidMachines extends LocalCluster implements Machines {
                         "controller.quorum.voters=" + BraidNodes.voters(ports, controllers));
     }
 
-    private void operateOrFail(String... command) throws IOException, InterruptedException {
+    /** Runs {@code bin/braid} against the running brokers, and throws if it fails. */
+    public void operateOrFail(String... command) throws IOException, InterruptedException {
         requireSuccess(operate(List.of(command), COPY_TIMEOUT), command);
     }
 

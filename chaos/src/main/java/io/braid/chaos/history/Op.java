@@ -192,6 +192,8 @@ public sealed interface Op {
             CORRUPT,
             /** A node exited unexpectedly. */
             DIED,
+            /** A node logged that an unexpected exception failed a request. */
+            INTERNAL_ERROR,
             /** A node or client did not recover in time after all faults were healed. */
             STUCK
         }

@@ -196,6 +196,7 @@ class CheckerTest {
                 note("out_of_range").expect(Anomaly.OUT_OF_RANGE),
                 note("corrupt").expect(Anomaly.FABRICATED),
                 note("died").expect(Anomaly.NODE_DIED),
+                note("internal_error").expect(Anomaly.INTERNAL_ERROR),
                 note("stuck").expect(Anomaly.NOT_RECOVERED),
                 // valid histories
                 change("a group may resume at a commit with an unknown outcome")
