@@ -26,16 +26,15 @@ final class StandbyRun extends ScenarioRun {
         history.note(Op.Note.Kind.RUN, "chaos", replay);
         log.accept("replay: " + replay);
 
-        BraidMachines source = own(ChaosRun.plainCluster(plan));
-        startNodes();
-        TransactionalLoad oldTransactions = transactions(clients());
-        Load oldLoad = startLoad(plan.load(RunPlan.TOPIC, RECORD_BYTES, 2), clients());
-        oldTransactions.start();
-
         BraidMachines standby = own(ChaosRun.plainCluster(
                 plan.on(plan.nodes(), Optional.empty(), plan.directory().resolve("standby"))));
         startNodes();
+        BraidMachines source = own(ChaosRun.plainCluster(plan));
+        startNodes();
         standby.operateOrFail("mirror", "create", LINK, "--from", source.bootstrap());
+        TransactionalLoad oldTransactions = transactions(clients());
+        Load oldLoad = startLoad(plan.load(RunPlan.TOPIC, RECORD_BYTES, 2), clients());
+        oldTransactions.start();
 
         disturb("the source", source, plan.seed());
         disturb("the standby", standby, plan.seed() + 1);
