@@ -106,6 +106,11 @@ public final class Simulator implements AutoCloseable {
         }
     }
 
+    /** Returns whether the next run reuses the JVM of the last one. */
+    boolean isWarm() {
+        return worker != null;
+    }
+
     private void start() throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import net.jpountz.lz4.LZ4Factory;
 import org.xerial.snappy.Snappy;
 
@@ -45,8 +47,9 @@ public final class Worker {
     /** Returns whether the objects that earlier runs leaked fill at most a quarter of the heap. */
     private static boolean hasHeapForAnotherRun() {
         System.gc();
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory() <= runtime.maxMemory() / 4;
+        // The agent makes Runtime.maxMemory return the heap of a simulated process.
+        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        return heap.getUsed() <= heap.getMax() / 4;
     }
 
     private static void send(ObjectOutputStream out, Object message) {

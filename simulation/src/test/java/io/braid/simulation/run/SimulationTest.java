@@ -38,6 +38,9 @@ class SimulationTest {
         try (Simulator simulator = Simulator.forFewRuns()) {
             for (long seed = FIRST; seed < last; seed++) {
                 passingTrace(simulator, seed, "all");
+                assertThat(simulator.isWarm() || seed > FIRST)
+                        .as("the first run leaves its JVM reusable")
+                        .isTrue();
             }
             assertThat(passingTrace(simulator, last, "all")).containsExactlyElementsOf(fresh.join());
         }
