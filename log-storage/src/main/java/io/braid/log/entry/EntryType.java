@@ -10,7 +10,7 @@ public enum EntryType {
     /** The payload is a v2 record batch. */
     BATCH(1, "batch"),
 
-    /** The start of a leader epoch. */
+    /** The start of a leader epoch. A leader repeats it to confirm its leadership, which changes no state. */
     EPOCH_START(2, "epoch-start"),
 
     /** Advances a partition's log start offset to the header's base offset. */

@@ -33,6 +33,7 @@ final class ControlFilter {
     private final boolean oldest;
     private final CRC32C crc = new CRC32C();
     private int unpacked;
+    private int lastEpoch = Integer.MIN_VALUE;
     private long lookupsLeft;
 
     /**
@@ -50,7 +51,7 @@ final class ControlFilter {
     List<ByteBuffer> survivors(ByteBuffer buffer, int header) throws IOException {
         ControlEntry entry = ControlEntry.at(buffer, header);
         return switch (entry.type()) {
-            case EPOCH_START -> keepIf(true, buffer, header);
+            case EPOCH_START -> keepIf(isNewEpoch(EntryHeader.leaderEpoch(buffer, header)), buffer, header);
             case LOG_START ->
                 keepIf(isCurrent(entry.idMsb(), entry.idLsb(), entry.partition(), entry.offset()), buffer, header);
             case LOG_STARTS -> unpack(buffer, header);
@@ -100,6 +101,12 @@ final class ControlFilter {
             }
         }
         return controls;
+    }
+
+    private boolean isNewEpoch(int leaderEpoch) {
+        boolean isNew = leaderEpoch != lastEpoch;
+        lastEpoch = leaderEpoch;
+        return isNew;
     }
 
     private boolean exists(ControlEntry entry) throws IOException {

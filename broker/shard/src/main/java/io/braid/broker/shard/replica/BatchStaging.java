@@ -214,8 +214,6 @@ final class BatchStaging {
     }
 
     private static void outOfOrder(PartitionAppend append, long producerId, int sequence, String when) {
-        append.fail(
-                Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                "producer " + producerId + " sent sequence " + sequence + " " + when);
+        append.outOfOrder("producer " + producerId + " sent sequence " + sequence + " " + when);
     }
 }

@@ -203,6 +203,17 @@ public final class PartitionAppend {
         provisional = true;
     }
 
+    /** Rejects a batch whose sequence does not follow the producer's last one. */
+    void outOfOrder(String sentence) {
+        fail(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sentence);
+        provisional = true;
+    }
+
+    /** Returns whether this acks=all batch was rejected for a reason that the entries of a newer leader could remove. */
+    boolean needsCurrentLeader() {
+        return provisional && minInSyncReplicas > 0 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || onlyAt > end);
+    }
+
     void onLogStart(long offset) {
         logStartOffset = offset;
     }

@@ -167,6 +167,7 @@ public final class ShardReplica {
      * @throws IOException if some batches were not appended; each of those has an error
      */
     public void append(List<PartitionAppend> appends, long nowMs) throws IOException {
+        long lsnBefore = store.nextLsn();
         int next = 0;
         try {
             while (next < appends.size()) {
@@ -180,8 +181,12 @@ public final class ShardReplica {
                 next++;
             }
             appendStaged(nowMs);
+            confirmRejections(appends, lsnBefore, nowMs);
         } catch (IOException | RuntimeException e) {
             copies().failQueued(e);
+            appends.stream()
+                    .filter(PartitionAppend::needsCurrentLeader)
+                    .forEach(append -> append.fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
             while (next < appends.size()) {
                 reject(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
             }
@@ -189,6 +194,22 @@ public final class ShardReplica {
         }
         if (copyStaging != null && leader != null) {
             copyStaging.appendQueued(leader.leaderEpoch(), staging.transactionLimit(), nowMs);
+        }
+    }
+
+    /**
+     * Delays rejections until a new entry is committed, which proves that this broker still leads. A replaced leader
+     * could otherwise reject a batch that its successor has stored, and the producer would resend it with a new sequence.
+     */
+    private void confirmRejections(List<PartitionAppend> appends, long lsnBefore, long nowMs) throws IOException {
+        for (int i = 0; i < appends.size(); i++) {
+            if (appends.get(i).needsCurrentLeader() && !leader.alone()) {
+                if (store.nextLsn() == lsnBefore) {
+                    staging.entries().addEpochStart(leader.leaderEpoch());
+                    appendEntries(nowMs);
+                }
+                appends.get(i).appended(store.nextLsn());
+            }
         }
     }
 

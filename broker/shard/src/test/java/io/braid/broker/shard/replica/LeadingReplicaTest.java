@@ -488,4 +488,37 @@ class LeadingReplicaTest {
         assertThat(rival.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(rival.end()).isEqualTo(-1);
     }
+
+    @Test
+    void rejectionThatANewerLeaderCouldContradictWaitsForANewEntry() throws Exception {
+        lead(5, 1, 2);
+        f.write(leader, TestBatches.sequenced(0, 0, 1, 1));
+        f.request(leader, f.fetch(2, 5, store.nextLsn(), 5));
+
+        PartitionAppend gap = TestBatches.sequenced(0, 2, 1, 1);
+        PartitionAppend ahead = TestBatches.plain(0, 1, 1).onlyAt(2);
+        for (PartitionAppend rejected : List.of(gap, ahead)) {
+            f.write(leader, rejected);
+            assertThat(rejected.ackLsn()).isEqualTo(leader.commitLsn() + 1);
+            f.request(leader, f.fetch(2, 5, store.nextLsn(), 5));
+            assertThat(leader.commitLsn()).isEqualTo(rejected.ackLsn());
+            leader.complete(rejected);
+        }
+        assertThat(gap.error()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(ahead.error()).isEqualTo(AppendCondition.CONFLICT);
+
+        PartitionAppend behind = f.write(leader, TestBatches.plain(0, 1, 1).onlyAt(0));
+        assertThat(behind.ackLsn()).as("committed entries never change").isEqualTo(leader.commitLsn());
+    }
+
+    @Test
+    void replacedLeaderLetsTheProducerRetryAnOutOfOrderBatch() throws Exception {
+        lead(5, 1, 2);
+        f.write(leader, TestBatches.sequenced(0, 0, 1, 1));
+        PartitionAppend gap = f.write(leader, TestBatches.sequenced(0, 2, 1, 1));
+
+        gap.fail(Errors.NOT_LEADER_OR_FOLLOWER, null);
+
+        assertThat(gap.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
 }
