@@ -16,6 +16,7 @@ import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.topic.TopicCreator;
 import io.braid.controller.NewTopicDefaults;
+import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.PrefixRules;
 import java.util.HashMap;
@@ -118,9 +119,24 @@ public final class ResourceConfigs {
                         .flatMap(ResourceConfigs::invalidConfig);
             case BROKER ->
                 brokers.checkTogether(brokerConfigs(dynamic, resource, resulting))
+                        .or(() -> resource.name().isEmpty() ? conflictOnAnyBroker(image, resulting) : Optional.empty())
                         .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
             default -> Optional.empty();
         };
+    }
+
+    /** Checks new defaults against each broker's own dynamic values. A conflict would keep that broker from creating topics. */
+    private Optional<ConfigProblem> conflictOnAnyBroker(ClusterImage image, Map<String, String> resulting) {
+        for (BrokerImage broker : image.brokers()) {
+            DynamicConfigs before = DynamicConfigs.of(image, broker.id());
+            Optional<ConfigProblem> problem = brokers.checkTogether(new DynamicConfigs(before.broker(), resulting));
+            // An existing conflict must not block unrelated changes.
+            if (problem.isPresent() && brokers.checkTogether(before).isEmpty()) {
+                return problem.map(found ->
+                        new ConfigProblem(found.key(), found.value(), found.reason() + " on broker " + broker.id()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether the key is an unknown broker config. */

@@ -3,7 +3,10 @@ package io.braid.broker.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.ConfigSource;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Kind;
+import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -311,6 +314,22 @@ class ConfigHandlersTest {
                     send(1, true, resource(ConfigResource.Type.TOPIC, "a", op(Kind.SET, "retention.ms", "5")));
             assertThat(responses.get(0).errorCode()).isZero();
             assertThat(cluster.topic("a").configs()).isEmpty();
+        }
+
+        @Test
+        void rejectsADefaultThatConflictsWithAnotherBrokersValue() {
+            cluster.controller.addBroker(2, Fixture.LISTENER, "broker-2", 9092);
+            var max = ConfigChange.Operation.set("log.cleaner.max.compaction.lag.ms", "8");
+            cluster.controller.apply(new Command.AlterConfigs(
+                    List.of(new ConfigChange(ClusterImage.BROKER_RESOURCE, "2", false, List.of(max))), false));
+            String min = "log.cleaner.min.compaction.lag.ms";
+
+            assertThat(send(1, false, resource(ConfigResource.Type.BROKER, "", op(Kind.SET, min, "9")))
+                            .get(0)
+                            .errorMessage())
+                    .isEqualTo(min + "=9: must be at most log.cleaner.max.compaction.lag.ms, which is 8 on broker 2");
+            assertThat(alter(1, ConfigResource.Type.BROKER, "", op(Kind.SET, min, "8")))
+                    .isEqualTo(Errors.NONE);
         }
 
         @Test
