@@ -4,11 +4,14 @@ import io.braid.broker.mirror.source.CopyFault;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.ProducerTable;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -42,13 +45,15 @@ final class CopyAudit {
         Probes.after("io.braid.log.table.LogTables.onCopiedBatch", call -> {
             if (standby.caller().isPresent()) {
                 world.tally.count("batches copied");
-                ((LogTables) call.self())
-                        .producers.forEachCached(
-                                call.argument(Integer.class),
-                                row -> world.check(
-                                        false,
-                                        "copies never enter the producer table",
-                                        () -> "a mirrored partition has a producer"));
+                ProducerTable producers = ((LogTables) call.self()).producers;
+                long copied = BatchHeader.lastOffset(call.argument(ByteBuffer.class), (int) call.arguments()[2]);
+                // Recovery replays compacted segments first, which can hold the batches written after a promotion.
+                producers.forEachCached(
+                        call.argument(Integer.class),
+                        row -> world.check(
+                                producers.lastOffset(row) > copied,
+                                "copies never enter the producer table",
+                                () -> "a mirrored partition has a producer"));
             }
         });
     }
