@@ -65,8 +65,11 @@ final class HeartbeatLoop implements AutoCloseable {
 
     /** Starts sending heartbeats for this broker epoch. */
     void registered(long epoch) {
-        brokerEpoch = epoch;
-        sendNow();
+        // A replaced controller can reject a valid epoch. An immediate heartbeat would then register again in a loop.
+        if (epoch != brokerEpoch) {
+            brokerEpoch = epoch;
+            sendNow();
+        }
     }
 
     /** Sends the desired state immediately, and in all later heartbeats. */

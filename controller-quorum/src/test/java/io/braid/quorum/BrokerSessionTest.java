@@ -224,6 +224,28 @@ class BrokerSessionTest {
         assertThat(session.image().topicCount()).isEqualTo(20_000);
     }
 
+    @Test
+    void registrationWithTheSameEpochWaitsForTheNextHeartbeat() throws Exception {
+        Duration never = Duration.ofHours(1);
+        List<Thread> senders = new CopyOnWriteArrayList<>();
+        ControllerChannel controller = new FunctionChannel(
+                request -> {
+                    senders.add(Thread.currentThread());
+                    return new CompletableFuture<>();
+                },
+                () -> {});
+        SessionConfig config = new SessionConfig(TestClusters.registration(1), never, never, never, never);
+        try (HeartbeatLoop loop = new HeartbeatLoop(
+                NodeRuntime.SYSTEM, config, () -> List.of(controller), () -> 0, (from, request, response) -> {})) {
+            loop.registered(5);
+            loop.registered(5);
+            loop.registered(6);
+            TestQuorum.await("a new epoch has no heartbeat", () -> senders.size() >= 2);
+        }
+        senders.get(0).join();
+        assertThat(senders).hasSize(2);
+    }
+
     private record FunctionChannel(
             Function<ApiMessage, CompletableFuture<? extends ApiMessage>> responses, Runnable onClose)
             implements ControllerChannel {
