@@ -36,16 +36,25 @@ sized() {
 }
 tool() { sized "$braid" perf "$@"; }
 
+three_at_once() {
+  local pids=() pid failed=0
+  for _ in 1 2 3; do
+    "$@" &
+    pids+=($!)
+  done
+  for pid in "${pids[@]}"; do wait "$pid" || failed=1; done
+  return $failed
+}
+
 measure() {
   local short='--warm-up 0 --seconds 1' upload='--set remote.storage.upload.interval.ms=1000'
   case $1 in
     fleet) tool fleet append restart --beside-kafka "$kafka" --limit 120 \
       '--sizes 1000,10000,100000,1000000,10000000 --warm-up 60 --seconds 30' "--sizes 20 --rate 500 $short" ;;
     replicas)
-      for layout in 1:16 3:60 3:18; do
-        tool fleet append --replicas "${layout%:*}" --set "shards.per.pool=${layout#*:}" \
-          '--sizes 3000000 --rate 10000 --warm-up 90 --seconds 30' "--sizes 20 --rate 500 $short" || return
-      done
+      local sizes=('--sizes 3000000 --rate 10000 --warm-up 90 --seconds 30' "--sizes 20 --rate 500 $short")
+      tool fleet append "${sizes[@]}" && three_at_once tool fleet append "${sizes[@]}" &&
+        tool fleet append --replicas 3 "${sizes[@]}"
       ;;
     topics) tool fleet topics restart --idle-topics 0 --read-group all --heap 512m '--sizes 1000,10000000' '--sizes 100' ;;
     idle-topics)
