@@ -14,6 +14,7 @@ import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Copies the log of every process to the trace, and fails the run if a process logs an exception that only a bug explains. */
@@ -46,8 +47,9 @@ final class LogWatch extends UnsynchronizedAppenderBase<ILoggingEvent> {
         root.addAppender(watch);
         if (tracing) {
             context.getLogger("io.braid").setLevel(Level.INFO);
-            Optional.ofNullable(System.getProperty("braid.simulation.debug"))
-                    .ifPresent(name -> context.getLogger(name).setLevel(Level.DEBUG));
+            Optional.ofNullable(System.getProperty("braid.simulation.debug")).stream()
+                    .flatMap(names -> Stream.of(names.split(",")))
+                    .forEach(name -> context.getLogger(name).setLevel(Level.DEBUG));
         }
     }
 
