@@ -1,7 +1,10 @@
 package io.braid.clients;
 
+import io.braid.client.consumer.group.GroupProtocol;
 import io.braid.client.producer.CompressionCodec;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -46,6 +49,27 @@ class ConsumerOnBraidTest extends ConsumerContract {
             fill("widened", 2, 1, 2, CompressionCodec.NONE);
 
             consumer.assign(partitions("widened", 2));
+
+            assertInOrder(read(consumer, 1), 2, 1, 2);
+        }
+    }
+
+    @Test
+    void classicLeaderAssignsAddedPartitionBeforeItsMetadataExpires() throws Exception {
+        createAndFill("grown", 1, 1);
+        try (var consumer = builder()
+                        .client(client -> client.metadataMaxAge(Duration.ofDays(1)))
+                        .group("grown", group -> group.protocol(GroupProtocol.CLASSIC)
+                                .heartbeatInterval(Duration.ofMillis(200)))
+                        .build();
+                Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap()))) {
+            consumer.subscribe(List.of("grown"));
+            assertInOrder(read(consumer, 1), 1, 0, 1);
+
+            admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+            fill("grown", 2, 1, 2, CompressionCodec.NONE);
 
             assertInOrder(read(consumer, 1), 2, 1, 2);
         }

@@ -97,12 +97,11 @@ final class ClassicGroupTopics {
         return !matching.equals(before);
     }
 
-    /** Schedules a lookup if this member is the leader and its last lookup missed a topic that now exists. */
-    void onTopicExists(String topic, long nowNs) {
-        boolean missing = leads
-                && led.contains(topic)
-                && counts.filter(known -> !known.containsKey(topic)).isPresent();
-        if (missing) {
+    /** Schedules a lookup if this member is the leader and its last lookup missed the topic or found another count. */
+    void onRoute(KnownTopic topic, long nowNs) {
+        if (led.contains(topic.name())
+                && counts.filter(known -> known.getOrDefault(topic.name(), -1) != topic.partitionCount())
+                        .isPresent()) {
             nextNs = nowNs;
         }
     }

@@ -375,7 +375,7 @@ final class ClassicMembership extends MembershipLife {
 
     @Override
     public void onRoute(KnownTopic topic, long nowNs) {
-        topics.onTopicExists(topic.name(), nowNs);
+        topics.onRoute(topic, nowNs);
     }
 
     @Override

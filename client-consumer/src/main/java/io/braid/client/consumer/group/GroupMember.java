@@ -39,6 +39,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -433,6 +434,10 @@ public final class GroupMember {
     }
 
     private void send(MemberCall call, BrokerLink link, long nowNs) {
+        if (call.key() == ApiKeys.HEARTBEAT) {
+            // The routing table shows added partitions long before a classic leader's periodic lookup.
+            cluster.routing().forEachTopic(route -> membership.orElseThrow().onRoute(TopicLookup.known(route), nowNs));
+        }
         Membership member = membership.orElseThrow();
         boolean slow = call.extraTimeoutMs() > 0;
         Optional<BrokerLink> over = slow ? coordinator.slowLink(nowNs) : Optional.of(link);

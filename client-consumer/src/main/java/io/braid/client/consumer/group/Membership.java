@@ -39,7 +39,7 @@ interface Membership {
     /** Supplies the topics that were requested by name or id. Topics that are omitted do not currently exist. */
     void onTopics(Collection<KnownTopic> topics, long nowNs);
 
-    /** Supplies one subscribed topic that is now in the routing table. It implies nothing about other topics. */
+    /** Supplies one topic that is in the routing table. It implies nothing about other topics. */
     void onRoute(KnownTopic topic, long nowNs);
 
     /** Supplies the requested list of all topics. */
