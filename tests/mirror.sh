@@ -81,7 +81,8 @@ write_words() { # BOOTSTRAP
   "${java[@]}" -cp "$classes" Words write "$1" "$work/stop" "$work/written" >> "$work/write.out" 2>&1 &
   writer=$!
 }
-check() { "${java[@]}" -cp "$classes" Checks "$1" "$source" "$target" 2> "$work/checks.out" || { tail -n 20 "$work/checks.out" >&2; exit 1; }; }
+# The checks keep entire topics in memory, and the load writes for longer on a slow machine.
+check() { "${java[@]}" -Xmx4g -cp "$classes" Checks "$1" "$source" "$target" 2> "$work/checks.out" || { tail -n 20 "$work/checks.out" >&2; exit 1; }; }
 
 step "starting both clusters"
 fetch 4.4.0
