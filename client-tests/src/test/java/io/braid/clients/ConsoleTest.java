@@ -586,9 +586,21 @@ class ConsoleTest {
                 "User:admin")) {
             browser.connect(secured.adminAddress());
             browser.authenticate("admin", "secret");
-            browser.go("access");
+            browser.go("rules");
+            browser.run(
+                    """
+                    const send = fetch;
+                    const released = new Promise((resolve) => { window.release = resolve; });
+                    window.fetch = (...request) => released.then(() => send(...request));
+                    """);
+            browser.click("Access");
             browser.click("Create ACLs");
             browser.type("Principal", "alice");
+            browser.run("release()");
+            browser.awaitText("There are no ACLs yet");
+            assertThat(browser.run("return findField('Principal').value"))
+                    .as("input from before the list loaded")
+                    .isEqualTo("alice");
             browser.type("Resource name", "shop.");
             browser.select("Pattern", "Prefixed");
             browser.check("Read");
