@@ -1,9 +1,12 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -31,6 +34,8 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
     private final RequestInfo from;
     private final Predicate<String> mayDescribe;
     private final boolean stable;
+    // By topic name. Null until the request names an unknown partition, because decoding the assignments is slow.
+    private Map<String, Integer> highestAssigned;
 
     /**
      * @param mayDescribe tests whether the caller may describe a topic
@@ -123,7 +128,7 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
             for (int partition : requested.partitionIndexes()) {
                 boolean added = firstAdded != AddedPartitions.NONE
                         && partition >= firstAdded
-                        && mayExist(topic.get(), partition);
+                        && mayExist(context, topic.get(), partition);
                 found.partitions()
                         .add(partitionResponse(context, reads, topic.orElse(null), committed, partition, added, error));
             }
@@ -157,9 +162,22 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
         return response;
     }
 
-    /** A client may discover a view's partition before this broker does. For other topics, Kafka requires -1 in that case. */
-    private static boolean mayExist(TopicImage topic, int partition) {
-        return topic.isView() || partition < topic.partitionCount();
+    /**
+     * A client may discover a partition before this broker does. Kafka returns -1 for a partition that does not exist, so
+     * an unknown one counts only in a view, or if the leader of a classic group has assigned it.
+     */
+    private boolean mayExist(DecisionContext context, TopicImage topic, int partition) {
+        if (topic.isView() || partition < topic.partitionCount()) {
+            return true;
+        }
+        if (highestAssigned == null) {
+            highestAssigned = new HashMap<>();
+            if (context.group(groupId()).orElse(null) instanceof ClassicGroup group) {
+                group.members().forEach(member -> ClassicConsumerCodec.highestPartitions(member.assignment())
+                        .forEach((name, highest) -> highestAssigned.merge(name, highest, Math::max)));
+            }
+        }
+        return partition <= highestAssigned.getOrDefault(topic.name(), -1);
     }
 
     static OffsetFetchResponsePartitions withoutOffset(int partition) {

@@ -10,7 +10,14 @@ import io.braid.image.TopicImage;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 class AddedPartitionsTest {
@@ -30,6 +37,25 @@ class AddedPartitionsTest {
         assertThat(driver.committed("late", "t", 1)).isEqualTo(-1);
         driver.commit("early", member, 1, "t", 1, 7);
         assertThat(driver.committed("early", "t", 1)).isEqualTo(7);
+    }
+
+    @Test
+    void partitionThatTheLeaderDiscoversBeforeTheCoordinatorIsReadFromTheStart() {
+        driver.createTopic("t", 1);
+        String member = start(driver, "g");
+        Assignment assignment = new Assignment(List.of(new TopicPartition("t", 0), new TopicPartition("t", 1)));
+        SyncGroupRequestData request = new SyncGroupRequestData()
+                .setGroupId("g")
+                .setGenerationId(driver.join("g", member).response.generationId())
+                .setMemberId(member)
+                .setAssignments(List.of(new SyncGroupRequestAssignment()
+                        .setMemberId(member)
+                        .setAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(assignment)))));
+        driver.<SyncGroupResponseData>submit(reply -> new SyncGroup(request, CoreDriver.from(5), reply));
+
+        assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
+        assertThat(driver.committed("g", "t", 1)).isZero();
+        assertThat(driver.committed("g", "t", 2)).isEqualTo(-1);
     }
 
     @Test

@@ -67,6 +67,19 @@ public final class ClassicConsumerCodec {
         return Optional.of(PartitionSet.of(assigned));
     }
 
+    /** Returns the highest partition of each topic in an assignment, even if it is unknown. Ignores invalid bytes. */
+    public static Map<String, Integer> highestPartitions(byte[] bytes) {
+        Map<String, Integer> highest = new HashMap<>();
+        try {
+            ConsumerProtocol.deserializeConsumerProtocolAssignment(DuplicateKeys.checkedAssignment(bytes))
+                    .assignedPartitions()
+                    .forEach(topic -> topic.partitions().forEach(p -> highest.merge(topic.topic(), p, Math::max)));
+        } catch (RuntimeException e) {
+            return Map.of();
+        }
+        return highest;
+    }
+
     /** Encodes an assignment in the same version as the member's subscription. */
     public static byte[] assignment(PartitionSet assigned, byte[] subscription, ClusterImage image) {
         ConsumerProtocolAssignment assignment = new ConsumerProtocolAssignment();
