@@ -68,8 +68,8 @@
     <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <palantir-java-format.version>2.66.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- 10.28.0 re-creates the siblings of a replaced element, which clears an open dialog. -->
-    <preact.version>10.27.2</preact.version>
+    <!-- 10.26.5 to 10.28.1 have CVE-2026-22028, except for patch releases that have no WebJar. -->
+    <preact.version>10.26.4</preact.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <snappy.version>1.1.10.7</snappy.version>

@@ -663,6 +663,19 @@ class ConsoleTest {
     }
 
     @Test
+    void jsonThatResemblesAnElementIsNotRendered() {
+        browser.go("topics");
+        Object html = browser.run(
+                """
+                const root = document.createElement('div');
+                const json = JSON.parse('{"type": "b", "props": {}, "constructor": null, "__v": 1}');
+                preact.render(preact.h('p', null, json), root);
+                return root.innerHTML;
+                """);
+        assertThat(html).isEqualTo("<p></p>");
+    }
+
+    @Test
     void keyboardShortcutsNavigateAndSearch() throws Exception {
         try (var admin = Admin.create(client())) {
             admin.createTopics(IntStream.range(0, 20)
