@@ -17,12 +17,12 @@ for_each_step() {
   $step simulation tests/simulation-coverage.sh 20 "$seed"
   $step fuzzing tests/fuzz.sh 5 "$seed"
   $step chaos env STORE_CLIENTS="kafka braid" MACHINE_PLANS= tests/chaos.sh 5 "$seed"
-  $step chaos-gateways env CHAOS_OPTIONS="--nodes 4 --gateways" tests/chaos-hour.sh 2 3 "$((seed + 1))"
-  $step chaos-machines bin/braid chaos --plans all --minutes 0.1 --seed "$seed"
+  $step chaos-gateways without_c2 env CHAOS_OPTIONS="--nodes 4 --gateways --rate 150" tests/chaos-hour.sh 2 3 "$((seed + 1))"
+  $step chaos-machines light_chaos --plans all --minutes 0.1 --seed "$seed"
   for name in rolling grow moves disaster; do
-    $step "chaos-$name" bin/braid chaos --scenario "$name" --minutes 1 --seed "$seed"
+    $step "chaos-$name" light_chaos --scenario "$name" --minutes 1 --seed "$seed"
   done
-  $step chaos-standby bin/braid chaos --scenario standby --minutes 3 --seed "$seed"
+  $step chaos-standby light_chaos --scenario standby --minutes 3 --seed "$seed"
   $step mirror tests/mirror.sh
   for name in 2.4.1 4.3.1; do $step "mirror-kafka-$name" tests/mirror-sources.sh "$name"; done
   $step upgrades tests/releases.sh
@@ -43,6 +43,9 @@ for_each_step() {
 
 fail() { echo "release check: $*" >&2; exit 1; }
 named_tests() { mvn -B test -Dquick "-Dtest=$1" -Dsurefire.failIfNoSpecifiedTests=false "${@:2}"; }
+# These leave CPU time for restarts. On two saturated cores, a node needs up to 45 s to start, and most faults hit an unavailable cluster.
+without_c2() { BRAID_JVM_OPTS=-XX:TieredStopAtLevel=1 "$@"; }
+light_chaos() { without_c2 bin/braid chaos --rate 150 "$@"; }
 
 # Runs a command with the address of a new node as its argument.
 with_node() {
@@ -79,7 +82,7 @@ run() { # NAME COMMAND ...
   local status=$?
   set -e
   require_commit
-  if [ "$status" -eq 0 ] && ! grep -aE 'Tests run:.*Skipped: [1-9]|^(skipped|SKIP)' "$log"; then
+  if [ "$status" -eq 0 ] && ! grep -aE 'Tests run:.*Skipped: [1-9]|^(skipped|SKIP)|skipping (clock|full-disk|.*: cannot determine)' "$log"; then
     touch "$results/$1.passed"
     echo "$1: passed in $((SECONDS - started)) s"
   else
