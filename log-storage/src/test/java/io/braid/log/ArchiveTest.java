@@ -249,6 +249,25 @@ class ArchiveTest {
     }
 
     @Test
+    void uploadsContinueDuringALongCopyAndMergesFollow() throws IOException {
+        records.write(TIERED, "k", 100);
+        shard.settle();
+        try (var copy = shard.leader.log().snapshot()) {
+            for (int i = 0; i < 9; i++) {
+                records.write(TIERED, "k", 100);
+                long endLsn = shard.leader.log().nextLsn();
+                shard.settle();
+                assertThat(shard.leader.log().archive().isCurrent()).isTrue();
+                assertThat(shard.leader.log().archive().archivedLsn()).isGreaterThanOrEqualTo(endLsn);
+            }
+            assertThat(copy.manifest().bytes()).isPositive();
+        }
+        shard.settle();
+        assertThat(shard.leader.status().objects()).isEqualTo(1);
+        records.checkAll();
+    }
+
+    @Test
     void aDeletedTopicIsErasedEverywhereByADeadlineThatSurvivesFailover() throws IOException {
         PartitionKey deleted = new PartitionKey(ArchivedShard.LOCAL, 2, 0);
         write(deleted, 1);

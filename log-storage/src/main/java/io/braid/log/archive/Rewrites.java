@@ -1,5 +1,6 @@
 package io.braid.log.archive;
 
+import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
@@ -98,6 +99,7 @@ final class Rewrites extends ArchiveJob {
         long deaths = replica.log.deaths();
         // A merged object may span a replica's frontier, which must then be able to move on to a cut.
         boolean mayMerge = replica.log.marks().cutsFrom(catalog.endLsn()).contains(catalog.endLsn());
+        long replaceableLsn = replica.log.replaceableLsn();
         return () -> {
             if (nowMs >= nextScanMs) {
                 scan(view, deaths, nowMs);
@@ -114,12 +116,28 @@ final class Rewrites extends ArchiveJob {
                                 .toList());
             }
             ArchivePlanner readable = planner(damaged.keySet());
-            List<CatalogEntry> inputs =
-                    readable.rewrite(nowMs).map(List::of).orElseGet(() -> mayMerge ? readable.merge() : List.of());
+            List<CatalogEntry> inputs = readable.rewrite(nowMs)
+                    .map(List::of)
+                    .orElseGet(() -> mayMerge ? merge(readable, view, replaceableLsn) : List.of());
             return inputs.isEmpty()
                     ? finish()
                     : publisher.publish(catalog.endLsn(), inputs, rewrite(inputs, view, nowMs));
         };
+    }
+
+    /**
+     * Returns the objects to merge, unless the result would move the frontier too far to be applied now. That catalog
+     * would block uploads and restore points for as long as a follower's copy pins an old checkpoint.
+     */
+    private List<CatalogEntry> merge(ArchivePlanner planner, CompactionView view, long replaceableLsn) {
+        List<CatalogEntry> inputs = planner.merge();
+        ArchiveState state = replica.open().state();
+        if (inputs.isEmpty() || inputs.get(0).info().firstLsn() >= state.frontierLsn()) {
+            return inputs;
+        }
+        long frontier = state.boundaryFrom(
+                inputs.get(inputs.size() - 1).info().endLsn(), view.segments().all());
+        return frontier <= Math.max(state.frontierLsn(), replaceableLsn) ? inputs : List.of();
     }
 
     private Runnable finish() throws StoreException {

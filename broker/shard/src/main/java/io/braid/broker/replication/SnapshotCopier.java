@@ -47,6 +47,7 @@ final class SnapshotCopier implements AutoCloseable {
     // The leader reads all files to compute their CRCs.
     private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
     private static final long CONNECT_TIMEOUT_S = 6;
     private static final long THROTTLE_STEP_MS = 10;
     private static final long RETRY_MS = 1000;
@@ -224,11 +225,19 @@ final class SnapshotCopier implements AutoCloseable {
                     snapshot.manifest().endLsn());
             return true;
         } finally {
-            var unused = client.send(
-                    ReplicationApis.REPLICA_SNAPSHOT_CHUNK,
-                    VERSION,
-                    new ReplicaSnapshotChunkRequest(snapshot.snapshotId(), "", 0, 0),
-                    CHUNK_TIMEOUT);
+            release(client, snapshot.snapshotId());
+        }
+    }
+
+    /** Unpins the leader's files. Waits for the response, because closing the connection can discard the request. */
+    private static void release(ProtocolClient client, long snapshotId) throws InterruptedException {
+        var request = new ReplicaSnapshotChunkRequest(snapshotId, "", 0, 0);
+        try {
+            await(
+                    client.send(ReplicationApis.REPLICA_SNAPSHOT_CHUNK, VERSION, request, RELEASE_TIMEOUT),
+                    RELEASE_TIMEOUT);
+        } catch (IOException e) {
+            // The leader releases an idle snapshot by itself.
         }
     }
 

@@ -16,9 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class ShardCut implements AutoCloseable {
     /** With the delay below, a preparation waits up to 8 s for the leader to apply its latest catalog. */
-    private static final int CATALOG_RETRIES = 400;
+    private static final int CATALOG_RETRIES = 160;
 
-    private static final long CATALOG_RETRY_MS = 20;
+    private static final long CATALOG_RETRY_MS = 50;
 
     private final ShardHost host;
     private final int leaderEpoch;
