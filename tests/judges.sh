@@ -89,9 +89,11 @@ if selected clients kafka-suite/run.sh; then
   export BRAID=$root OUT=$work/suite
   "$shared/kafka-suite/run.sh" ${CLIENTS:+"$CLIENTS"} > "$work/clients" 2>&1 || status=$?
   grep -vE '^(PASS|SKIP)' "$work/clients" || true
+  echo "tests that the suite did not run, by its reason:"
+  sed -n 's/^SKIP [^ ]* [^ ]* //p' "$work/clients" | sort | uniq -c
   # Braid now supports these tests, although the suite still lists them as skipped.
   ALL=1 "$shared/kafka-suite/run.sh" DescribeProducersWithBrokerId testProducerIdExpirationWithNoTransactions \
-    'ClientTelemetryTest\.(testMetrics|testIntervalMsParser)' > "$work/built" 2>&1 || status=$?
+    'ClientTelemetryTest\.(testMetrics|testIntervalMsParser)' testSendWithTopicReassignmentIsMidWay > "$work/built" 2>&1 || status=$?
   grep -vE '^(PASS|SKIP)' "$work/built" || true
   cat "$work/built" >> "$work/clients"
   if [ "$status" -eq 1 ]; then
