@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs every test that .ci/run does not, with a new seed for each commit: tests/release-check.sh [--list | STEP ...]
-# A step fails if it skips a test. The check continues after a failure, and a later run repeats only the steps that have not passed
+# A step other than kafka-clients fails if it skips a test. The check continues after a failure, and a later run repeats only the steps that have not passed
 # on this commit. It keeps the seed and the logs in braid-release-check/COMMIT.
 # Needs root, a complete clone without changes, micromamba, Go, JDK 25, and the suites of tests/judges.sh (SHARED).
 set -euo pipefail
