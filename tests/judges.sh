@@ -99,7 +99,9 @@ if selected clients kafka-suite/run.sh; then
   if [ "$status" -eq 1 ]; then
     retry=$(sed -n 's/^FAIL \([A-Za-z0-9_]*\.[A-Za-z0-9_]*\).*/\1/p' "$work/clients" | failures)
     status=0
-    [ -z "$retry" ] || ALL=1 "$shared/kafka-suite/run.sh" "$retry" || status=$?
+    # JUnit's limit of 60 s suits brokers in the test's JVM, but ConsumerBounceTest restarts up to ten of Braid's processes.
+    [ -z "$retry" ] || ALL=1 JAVA_TOOL_OPTIONS=-Djunit.jupiter.execution.timeout.mode=disabled \
+      timeout 1800 "$shared/kafka-suite/run.sh" "$retry" || status=$?
   fi
   report_result clients "$status" $((SECONDS - started))
 fi
