@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a series of chaos tests with consecutive seeds, and prints one line per run and a summary.
+# Runs a series of chaos tests with consecutive seeds, and prints one line per run, the faults that it skipped, and a summary.
 #   tests/chaos-hour.sh [RUNS [MINUTES [FIRST_SEED]]]     default: 20 runs of 3 minutes, starting at seed 1
 # CHAOS_OPTIONS adds arguments to every run. A failed run leaves its history and node logs in braid-chaos-failed/SEED and does not
 # stop the series. Exits with 1 if any run failed.
@@ -37,6 +37,7 @@ for ((seed = first; seed < first + runs; seed++)); do
   echo "seed=$seed minutes=$minutes $verdict sent=$(figure sent) acked=$(figure acked) unknown=$(figure unknown)" \
     "read=$(figure read) commits=$(figure commits) longest-pause-ms=$(figure longest-pause-ms-of-all)" \
     "faults=$(object faults) violations=$(object violations)"
+  grep -a 'skipping ' "$work/progress" || true
 done
 echo "$runs runs of $minutes minutes in $((SECONDS - started)) s: acked=$acked read=$read, not valid: ${failed[*]:-none}"
 [ "${#failed[@]}" -eq 0 ]

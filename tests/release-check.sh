@@ -82,7 +82,9 @@ run() { # NAME COMMAND ...
   local status=$?
   set -e
   require_commit
-  if [ "$status" -eq 0 ] && ! grep -aE 'Tests run:.*Skipped: [1-9]|^(skipped|SKIP)|skipping (clock|full-disk|.*: cannot determine)' "$log"; then
+  # The chaos tool also skips a fault that is unsafe at that moment, which is not an error.
+  local skips='Tests run:.*Skipped: [1-9]|^(skipped|SKIP)|skipping (clock|full-disk|.*: cannot determine|move: the command)'
+  if [ "$status" -eq 0 ] && ! grep -aE "$skips" "$log"; then
     touch "$results/$1.passed"
     echo "$1: passed in $((SECONDS - started)) s"
   else
