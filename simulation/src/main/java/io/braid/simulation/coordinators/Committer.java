@@ -7,8 +7,10 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -38,6 +40,8 @@ final class Committer {
     private final List<TopicHistory> topics;
     private final SeededRandom random;
     private final Connection connection;
+    // Partitions of committed transactions whose markers may not have reached the coordinator.
+    private final Set<TopicPartition> awaitingMarker = new HashSet<>();
     private Transactor transactor;
     private long offset;
 
@@ -118,6 +122,7 @@ final class Committer {
             });
             if (committed) {
                 record("transactional commit", range, offset, true);
+                awaitingMarker.addAll(range);
             }
         } catch (KafkaException | IllegalStateException e) {
             record("transactional commit", range, offset, false);
@@ -182,7 +187,26 @@ final class Committer {
                 .forEach(one -> found.put(
                         new TopicPartition(topic.name(), one.partitionIndex()),
                         one.errorCode() == 0 ? Long.valueOf(one.committedOffset()) : null)));
+        if (query.topics() == null) {
+            fetchOmitted(found);
+        }
+        awaitingMarker.removeIf(one -> found.get(one) != null);
         found.entrySet().removeIf(one -> one.getValue() != null && history.check(one.getKey(), one.getValue()));
         return found.isEmpty();
+    }
+
+    /** As in Kafka, a listing omits a partition whose only offset awaits a marker. A request by name must report it. */
+    private void fetchOmitted(Map<TopicPartition, Long> listed) throws InterruptedException {
+        for (TopicHistory topic : topics) {
+            List<TopicPartition> omitted = topic.topicPartitions()
+                    .filter(awaitingMarker::contains)
+                    .filter(one -> Long.valueOf(NONE).equals(listed.get(one)))
+                    .toList();
+            if (!omitted.isEmpty()) {
+                omitted.forEach(one -> listed.put(one, null));
+                boolean settled = fetch(List.of(topic));
+                world.log("the listing omitted " + omitted + "; settled: " + settled);
+            }
+        }
     }
 }
