@@ -14,13 +14,21 @@ final class DeleteGroup extends GroupCall<String, DeletableGroupResult> {
     @Override
     public void decide(DecisionContext context) {
         Optional<Group> group = context.group(groupId());
-        GroupOffsets offsets = context.state().offsets(groupId());
-        if (group.isEmpty() && offsets == null) {
+        if (!context.exists(groupId()) && !context.hasPendingOffsets(groupId())) {
             respond(context, Errors.GROUP_ID_NOT_FOUND);
         } else if (group.isPresent() && (!group.get().isEmpty() || group.get().usesQueues())) {
             // The caller removes an empty share group separately, after it has deleted the queues.
             respond(context, Errors.NON_EMPTY_GROUP);
-        } else if (offsets == null || offsets.isOnHeap()) {
+        } else {
+            start(context);
+        }
+    }
+
+    private void start(DecisionContext context) {
+        // A marker can arrive after its transaction was acknowledged, and must not bring deleted offsets back.
+        context.state().pending().tombstones(groupId()).forEach(context::write);
+        GroupOffsets offsets = context.state().offsets(groupId());
+        if (offsets == null || offsets.isOnHeap()) {
             finish(context);
         } else {
             context.state().removals().add(this);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Processes OffsetDelete (KIP-496): deletes offsets of topics to which no member subscribes. */
+/** Processes OffsetDelete (KIP-496): deletes committed and pending offsets of topics to which no member subscribes. */
 final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDeleteResponseData> {
     private final Predicate<String> mayRead;
 
@@ -29,7 +29,8 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
             context.respond(reply(), response.setErrorCode(Errors.INVALID_GROUP_ID.code()));
             return;
         }
-        if (!context.exists(groupId()) || group.filter(Group::usesQueues).isPresent()) {
+        boolean exists = context.exists(groupId()) || context.hasPendingOffsets(groupId());
+        if (!exists || group.filter(Group::usesQueues).isPresent()) {
             context.respond(reply(), response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
             return;
         }
@@ -73,6 +74,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
     }
 
     private void remove(DecisionContext context, TopicImage topic, int partition) {
+        context.state().pending().tombstones(groupId(), topic, partition).forEach(context::write);
         GroupOffsets offsets = context.state().offsets(groupId());
         if (offsets != null && offsets.has(topic.name(), topic.id(), partition)) {
             context.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));

@@ -185,6 +185,25 @@ final class PendingOffsets {
         return found;
     }
 
+    /** Returns the tombstones of all pending offsets of a group. */
+    List<OffsetSettled> tombstones(String groupId) {
+        List<OffsetSettled> tombstones = new ArrayList<>();
+        for (Map.Entry<Long, GroupOffsets> entry : ofGroup(groupId).entrySet()) {
+            GroupOffsets offsets = entry.getValue();
+            offsets.forEachOnHeap((topic, topicId, partition, offset) ->
+                    tombstones.add(new OffsetSettled(groupId, entry.getKey(), topic, partition)));
+        }
+        return tombstones;
+    }
+
+    /** Returns the tombstones of a group's pending offsets for one partition. */
+    List<OffsetSettled> tombstones(String groupId, TopicImage topic, int partition) {
+        return ofGroup(groupId).entrySet().stream()
+                .filter(entry -> entry.getValue().getOnHeap(topic.name(), topic.id(), partition) != null)
+                .map(entry -> new OffsetSettled(groupId, entry.getKey(), topic.name(), partition))
+                .toList();
+    }
+
     /** Emits the records that rebuild a group's pending offsets. */
     void snapshot(String groupId, Consumer<GroupRecord> records) {
         byProducer.forEach((producerId, producer) -> forEach(producerId, producer, groupId, records::accept));

@@ -9,6 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
+import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -120,6 +125,31 @@ class TransactionalOffsetsTest {
     }
 
     @Test
+    void lateMarkerDoesNotRecreateDeletedGroup() {
+        driver.commit("g", "", -1, "t", 0, 5);
+        commit("g", "", -1, 0, 7, 1);
+        commit("h", "", -1, 0, 8, 1);
+
+        assertThat(deleteGroup()).isEqualTo(Errors.NONE);
+        end(true, 1);
+
+        assertThat(driver.core.state().groupIds()).containsExactly("h");
+        assertThat(driver.committed("h", "t", 0)).isEqualTo(8);
+    }
+
+    @Test
+    void lateMarkerAppliesOnlyOffsetsThatWereNotDeleted() {
+        commit("g", "", -1, 0, 7, 1);
+        commit("g", "", -1, 1, 8, 1);
+
+        assertThat(deleteOffset(0)).isEqualTo(Errors.NONE);
+        end(true, 1);
+
+        assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
+        assertThat(driver.committed("g", "t", 1)).isEqualTo(8);
+    }
+
+    @Test
     void transactionalOffsetAppliesWhenNewCoordinatorClockIsBehind() {
         driver.commit("g", "", -1, "t", 0, 5);
         failOver(-120_000, false);
@@ -134,7 +164,7 @@ class TransactionalOffsetsTest {
                 .matches(record -> ((OffsetCommitted) record).offset().commitMs() == driver.nowMs);
     }
 
-    /** Compares the core with Kafka's rule: of all commits that took effect, the one that was written last wins. */
+    /** Compares the core with Kafka's rule: of all deletions and effective commits, the one written last wins. */
     @Test
     void logOrderDecidesAcrossClockChangesReloadsAndRewrites() {
         Random random = new Random(1);
@@ -142,7 +172,7 @@ class TransactionalOffsetsTest {
         long expected = -1;
         for (long position = 1; position <= 3000; position++) {
             long producer = random.nextInt(3);
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(7)) {
                 case 0 -> failOver(random.nextInt(2001) - 1000, random.nextBoolean());
                 case 1 -> {
                     driver.commit("g", "", -1, "t", 0, position);
@@ -152,6 +182,13 @@ class TransactionalOffsetsTest {
                     assertThat(commit(producer, "g", "", -1, 0, position, position))
                             .isEqualTo(Errors.NONE);
                     pending.put(producer, position);
+                }
+                case 4 -> {
+                    boolean exists = expected >= 0 || !pending.isEmpty();
+                    assertThat(random.nextBoolean() ? deleteGroup() : deleteOffset(0))
+                            .isEqualTo(exists ? Errors.NONE : Errors.GROUP_ID_NOT_FOUND);
+                    pending.clear();
+                    expected = -1;
                 }
                 default -> {
                     boolean commit = random.nextInt(4) > 0;
@@ -198,6 +235,21 @@ class TransactionalOffsetsTest {
                                 request, CoreDriver.from(4), driver.config, topic -> true, stamp, driver.nowMs, reply))
                 .response;
         return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
+    }
+
+    private Errors deleteGroup() {
+        var sent = driver.submit((Reply<DeletableGroupResult> reply) -> new DeleteGroup("g", reply));
+        return Errors.forCode(sent.response.errorCode());
+    }
+
+    private Errors deleteOffset(int partition) {
+        var topic = new OffsetDeleteRequestTopic().setName("t");
+        topic.partitions().add(new OffsetDeleteRequestPartition().setPartitionIndex(partition));
+        var request = new OffsetDeleteRequestData().setGroupId("g");
+        request.topics().add(topic);
+        var sent =
+                driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply));
+        return Errors.forCode(sent.response.errorCode());
     }
 
     private void end(boolean commit, long stamp) {
