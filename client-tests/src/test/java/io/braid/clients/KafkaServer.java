@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -23,6 +25,9 @@ import org.awaitility.core.TerminalFailureException;
  * directory named by the environment variable KAFKA_LIB.
  */
 final class KafkaServer implements AutoCloseable {
+    private static final int MAX_HELD_PORTS = 500;
+    private static final Queue<Socket> PORT_HOLDERS = new ArrayDeque<>();
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
@@ -155,14 +160,17 @@ final class KafkaServer implements AutoCloseable {
     }
 
     /**
-     * Returns a free port in the TIME_WAIT state. For a minute, the operating system does not use it as an ephemeral
-     * port, but a server can still bind to it explicitly.
+     * Returns a port that a server can bind explicitly. An accepted connection stays open on it, so that the operating
+     * system does not assign it to another process while the server is stopped.
      */
-    static int freePort() throws IOException {
+    static synchronized int freePort() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(loopback, server.getLocalPort())) {
-            server.accept().close(); // the side that closes first enters TIME_WAIT
+            PORT_HOLDERS.add(server.accept());
+            if (PORT_HOLDERS.size() > MAX_HELD_PORTS) {
+                PORT_HOLDERS.remove().close();
+            }
             return client.getPort();
         }
     }

@@ -7,9 +7,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,9 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Three nodes in this JVM, each of which is both controller and broker. Owned by the test thread. */
 public final class ThreeNodes implements AutoCloseable {
+    private static final int MAX_HELD_PORTS = 500;
+    private static final Queue<Socket> PORT_HOLDERS = new ArrayDeque<>();
+
     private final Path directory;
     private final Map<Integer, Integer> controllerPorts = new TreeMap<>();
     private final Map<Integer, Integer> raftPorts = new TreeMap<>();
@@ -96,14 +101,17 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /**
-     * Returns a free port in TIME_WAIT. For a minute, the operating system does not assign it as an ephemeral port to a
-     * server or a connection, but a server can bind it explicitly.
+     * Returns a port that a server can bind explicitly. An accepted connection stays open on it, so that the operating
+     * system does not assign it to another process while the server is stopped.
      */
-    static int freePort() throws IOException {
+    static synchronized int freePort() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(loopback, server.getLocalPort())) {
-            server.accept().close(); // before the client, because the side that closes first enters TIME_WAIT
+            PORT_HOLDERS.add(server.accept());
+            if (PORT_HOLDERS.size() > MAX_HELD_PORTS) {
+                PORT_HOLDERS.remove().close();
+            }
             return client.getPort();
         }
     }
