@@ -12,11 +12,15 @@ import io.braid.log.disk.FileStep;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.files.LogFiles;
 import io.braid.log.read.EntryReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -142,6 +146,48 @@ class SnapshotTest {
             for (int partition = 0; partition < 3; partition++) {
                 assertThat(follower.readAll(partition)).isEqualTo(before[partition]);
             }
+        }
+    }
+
+    @Test
+    void laterFormatVersionDoesNotChangeTheCopy() throws IOException {
+        leader.close();
+        leader = new LogFixture(temp.resolve("new"), LogFixture.SMALL);
+        for (int partition = 0; partition < 3; partition++) {
+            leader.append(partition, 1, 100);
+        }
+        LogFiles files = new LogFiles(leader.path.resolve("shards/0"));
+        follower.log.close();
+        try (LogSnapshot snapshot = leader.log.snapshot();
+                SnapshotInstall install = follower.directory.install(0, snapshot.manifest())) {
+            byte[] listed = Files.readAllBytes(files.properties());
+            files.upgradeVersion();
+            assertThat(Files.readAllBytes(files.properties())).isNotEqualTo(listed);
+            SnapshotCopy.all(snapshot, install);
+            install.finish();
+        }
+        follower.log = follower.directory.open(0);
+        assertSame();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checkpoint-.*", "state-.*", ".*\\.log"})
+    void transferRejectsAFileThatChangedAfterItWasListed(String name) throws IOException {
+        try (LogSnapshot snapshot = leader.log.snapshot()) {
+            SnapshotFile file = snapshot.manifest().files().stream()
+                    .filter(listed -> listed.name().matches(name))
+                    .findFirst()
+                    .orElseThrow();
+            Path path = leader.path.resolve("shards/0").resolve(file.name());
+            ByteArrayOutputStream copy = new ByteArrayOutputStream();
+            snapshot.transferTo(file, copy);
+            byte[] bytes = Files.readAllBytes(path);
+            assertThat(copy.toByteArray()).isEqualTo(Arrays.copyOf(bytes, (int) file.length()));
+
+            bytes[copy.size() - 1] ^= 1;
+            Files.write(path, bytes, StandardOpenOption.WRITE);
+            assertThatThrownBy(() -> snapshot.transferTo(file, copy))
+                    .hasMessage(path + " was replaced during the copy, or is corrupt");
         }
     }
 

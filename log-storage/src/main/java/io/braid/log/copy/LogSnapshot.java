@@ -14,6 +14,7 @@ import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.Checkpoint;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ import java.util.zip.CRC32C;
  * A point-in-time set of a log's files for a follower to copy: the newest checkpoint of committed entries with its runs, the
  * segments, and the indexes of the sealed segments. The active segment is copied up to its end position at that time.
  * The follower opens the same state that recovery of this log would find. No file of the log is deleted while a
- * snapshot is open. Thread-safe.
+ * snapshot is open, but a checkpoint or an index can be replaced, so every copy must verify the CRCs. Thread-safe.
  */
 public final class LogSnapshot implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
@@ -127,9 +128,6 @@ public final class LogSnapshot implements AutoCloseable {
         if (manifest == null) {
             List<SnapshotFile> found = new ArrayList<>();
             try {
-                if (files.exists()) {
-                    found.add(file(files.properties()));
-                }
                 addManifest(found);
                 addArchive(found);
                 Optional<Path> checkpoint = checkpoint();
@@ -141,6 +139,10 @@ public final class LogSnapshot implements AutoCloseable {
                 }
                 for (int i = 0; i < segments.size(); i++) {
                     addSegment(segments.get(i), lengths.get(i), found);
+                }
+                if (files.exists()) {
+                    // The log can raise its format version at any time. Read last, it covers all other files.
+                    found.add(0, file(files.properties(), Files.readAllBytes(files.properties())));
                 }
             } catch (NoSuchFileException e) {
                 throw new SegmentDeletedException(e.getFile() + " was deleted");
@@ -262,9 +264,11 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     private SnapshotFile file(Path path) throws IOException {
-        Source source = fileSource(path);
-        long length = Files.size(path);
-        return file(path, length, crc(source, length), source);
+        // One reader takes the length and the CRC, because the log may replace the file.
+        try (RangeReader reader = files.open(path)) {
+            long length = reader.size();
+            return file(path, length, crc(reader::read, length), fileSource(path));
+        }
     }
 
     private SnapshotFile file(Path path, long length, int crc, Source source) {
@@ -320,6 +324,25 @@ public final class LogSnapshot implements AutoCloseable {
             target.limit(limit);
         }
         return target.position() - from;
+    }
+
+    /**
+     * Writes a whole file of the manifest, and verifies its CRC. Blocks.
+     *
+     * @throws IOException if the file has changed since it was listed; discard the output, and take a new snapshot
+     */
+    public void transferTo(SnapshotFile file, OutputStream out) throws IOException {
+        CRC32C crc = new CRC32C();
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, file.length()));
+        for (long at = 0; at < file.length(); at += buffer.position()) {
+            int length = read(file.name(), at, buffer.clear());
+            crc.update(buffer.array(), 0, length);
+            out.write(buffer.array(), 0, length);
+        }
+        if ((int) crc.getValue() != file.crc32c()) {
+            throw new IOException(
+                    files.directory().resolve(file.name()) + " was replaced during the copy, or is corrupt");
+        }
     }
 
     private synchronized Source source(String file) throws IOException {

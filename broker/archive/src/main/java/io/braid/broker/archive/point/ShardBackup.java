@@ -64,11 +64,8 @@ public record ShardBackup(
             out.writeLong(file.length());
             out.writeInt(file.crc32c());
         }
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         for (SnapshotFile file : files) {
-            for (long at = 0; at < file.length(); at += buffer.position()) {
-                out.write(buffer.array(), 0, snapshot.read(file.name(), at, buffer.clear()));
-            }
+            snapshot.transferTo(file, out);
         }
     }
 
