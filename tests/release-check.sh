@@ -29,7 +29,8 @@ for_each_step() {
   $step peer-security tests/peer-security.sh
   $step streams tests/streams.sh
   $step share-consumers with_node tests/clients/share.sh
-  for name in answers reports clients; do $step "kafka-$name" tests/judges.sh "$name"; done
+  for name in answers reports; do $step "kafka-$name" tests/judges.sh "$name"; done
+  $step kafka-clients with_fast_starts tests/judges.sh clients
   $step containers tests/containers.sh image faults kafka_files
   $step compose tests/containers.sh fleet monitoring migration s3 secure demo
   $step kubernetes tests/kubernetes/cluster.sh
@@ -56,9 +57,19 @@ with_node() {
   "$@" "$bootstrap"
 }
 
+jdk_25() { jdk 25 || fail "JDK 25 is missing; install it in /usr/lib/jvm"; }
+
+# Runs a command whose nodes start from the AOT cache of Java 25.
+with_fast_starts() {
+  BRAID_JAVA=$(jdk_25)/bin/java
+  export BRAID_JAVA
+  BRAID_CDS=now bin/braid version
+  "$@"
+}
+
 # Only files, off-heap memory and the class data archive depend on the Java version.
 on_jdk_25() {
-  home=$(jdk 25) || fail "JDK 25 is missing; install it in /usr/lib/jvm"
+  home=$(jdk_25)
   named_tests SharedLogTest,LargeEntriesTest,TruncationTest,RewritingTest,ReadPathTest,RetentionOnDiskTest,PagesAheadTest \
     -pl log-storage -am "-Djvm=$home/bin/java"
   JAVA_HOME=$home tests/archive.sh
