@@ -43,6 +43,13 @@ class AllBudgetsTest {
     /** Covers the small fixed shares, which may use 41 MB outside the pool, and the errors of the estimates. */
     private static final long UNPOOLED_BYTES = 30 << 20;
 
+    /** Twice the heap that the snapshots, surveys and connections of 200 starting queues need. */
+    private static final long STARTING_QUEUES_BYTES = 90 << 20;
+
+    private interface Scenario {
+        void run(FuzzedNode node) throws Exception;
+    }
+
     private interface Step {
         boolean add(int count) throws IOException;
     }
@@ -62,6 +69,36 @@ class AllBudgetsTest {
             unit = "% of the limit",
             error = "`POLICY_VIOLATION`")
     void fullBudgetsFitIntoTheHeapAndLeaveRoomForAnotherUser(@TempDir Path directory) throws Exception {
+        onNode(directory, AllBudgetsTest::fillBudgetsAndServeAnotherUser);
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void queuesThatStartTogetherOnAWideTopicWithOpenTransactionsFitIntoTheHeap(@TempDir Path directory)
+            throws Exception {
+        onNode(directory, node -> {
+            try (GreedyUser greedy = new GreedyUser(node, prepare(node))) {
+                greedy.fillCache();
+                for (int i = 0; i < 30; i++) {
+                    assertThat(greedy.addOpenTransactions(1_000)).isTrue();
+                }
+                long before = node.measure(NodeProbe.LIVE_HEAP_BYTES);
+                for (int i = 0; i < 200; i++) {
+                    greedy.requestQueue();
+                    // A write keeps the next queue from sharing the snapshot of the tables.
+                    assertThat(greedy.addOpenTransactions(1)).isTrue();
+                }
+                assertThat(node.measure(NodeProbe.LIVE_HEAP_BYTES) - before)
+                        .as(node::largestClasses)
+                        .isLessThan(STARTING_QUEUES_BYTES);
+                createTopicAndQueue(node);
+                produce(node);
+                receiveFromQueue(node);
+            }
+        });
+    }
+
+    private static void onNode(Path directory, Scenario scenario) throws Exception {
         Findings findings = new Findings(0, System.out);
         try (FuzzedNode node = new FuzzedNode(
                 directory,
@@ -71,7 +108,7 @@ class AllBudgetsTest {
                 "log.roll.ms=900000",
                 "log.rewrite.interval.ms=900000")) {
             try {
-                fillBudgetsAndServeAnotherUser(node);
+                scenario.run(node);
             } catch (Exception | AssertionError e) {
                 String state = node.exitsSoon() ? "exited" : "is running";
                 throw new AssertionError("the node " + state + ", and its log ends with:\n" + node.lastLogLines(), e);

@@ -125,8 +125,12 @@ final class GreedyUser implements AutoCloseable {
                 Errors.GROUP_MAX_SIZE_REACHED);
     }
 
-    /** Starts queues on partitions that have records. */
-    boolean addQueues(int count) throws IOException {
+    /** Starts a queue without waiting for it. */
+    void requestQueue() throws IOException {
+        send(firstShareFetch(10), 1);
+    }
+
+    private ShareFetchRequestData firstShareFetch(int count) {
         var topic = new ShareFetchRequestData.FetchTopic().setTopicId(wideId);
         for (int i = 1; i <= count / 10; i++) {
             topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(PARTITIONS - i));
@@ -138,7 +142,12 @@ final class GreedyUser implements AutoCloseable {
                 .setMaxRecords(count)
                 .setMaxBytes(1 << 20);
         request.topics().add(topic);
-        var response = connection.call(request, 1, new ShareFetchResponseData());
+        return request;
+    }
+
+    /** Starts queues on partitions that have records. */
+    boolean addQueues(int count) throws IOException {
+        var response = connection.call(firstShareFetch(count), 1, new ShareFetchResponseData());
         Stream<Short> errors = response.responses().stream()
                 .flatMap(one -> one.partitions().stream())
                 .map(partition -> partition.errorCode());

@@ -110,13 +110,14 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private final QueueBudget budget;
     // Separate limits keep descriptions from delaying the start of a queue.
     private final ConcurrencyLimiter watchSurveys = new ConcurrencyLimiter(MAX_SURVEYS);
-    private final ConcurrencyLimiter statusSurveys = new ConcurrencyLimiter(MAX_SURVEYS);
+    private final TopicSurveys statusSurveys;
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
     private volatile TopicImage stateTopic;
 
     public QueueService(Node node) {
         this.node = node;
+        statusSurveys = new TopicSurveys(node, new ConcurrencyLimiter(MAX_SURVEYS));
         budget = new QueueBudget(node.memory().budgetBytes());
         reads = new QueueReads(node.shards(), node.image(), node.topicNames(), node.readers());
         partitions = new CoordinatorPartitions<>(
@@ -235,8 +236,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     public CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details) {
         return administer(shardId, core -> core.unloaded(group).wideTopics(topics))
                 .thenCompose(wide -> Futures.all(wide.stream()
-                        .map(topicId -> new TopicSurveys(node)
-                                .survey(shardId, topicId, QueueSettings.EARLIEST, snapshots -> {}, statusSurveys)
+                        .map(topicId -> statusSurveys
+                                .survey(shardId, topicId, QueueSettings.EARLIEST, snapshots -> {})
                                 .thenApply(survey -> Map.entry(topicId, survey)))
                         .toList()))
                 .thenCompose(surveys -> administer(shardId, core -> list(core, group, topics, surveys)))

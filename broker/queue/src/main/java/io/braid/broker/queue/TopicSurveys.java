@@ -24,24 +24,34 @@ import org.apache.kafka.common.protocol.Errors;
 final class TopicSurveys {
     private static final long STORE_WAIT_MS = 5_000;
 
-    private final QueueService.Node node;
+    /**
+     * The number of surveys that hold a snapshot, and with it a copy of the shard's open transactions. It exceeds the number of reads,
+     * because the snapshot determines where a queue with {@code latest} starts.
+     */
+    private static final int MAX_SNAPSHOTS = 8;
 
-    TopicSurveys(QueueService.Node node) {
+    private final QueueService.Node node;
+    private final ConcurrencyLimiter reads;
+    private final ConcurrencyLimiter held = new ConcurrencyLimiter(MAX_SNAPSHOTS);
+
+    /** @param reads bounds the reads that run at the same time */
+    TopicSurveys(QueueService.Node node, ConcurrencyLimiter reads) {
         this.node = node;
+        this.reads = reads;
     }
 
     /**
      * Surveys a topic. Fails with NOT_LEADER_OR_FOLLOWER for any cause that a retry resolves.
      *
      * @param onSnapshot runs on the shard thread at the moment that the survey describes
-     * @param limit bounds the reads that run at the same time
      */
     CompletableFuture<TopicIo.Survey> survey(
-            int shardId,
-            Uuid topicId,
-            long timestampMs,
-            Consumer<Shards.Snapshots> onSnapshot,
-            ConcurrencyLimiter limit) {
+            int shardId, Uuid topicId, long timestampMs, Consumer<Shards.Snapshots> onSnapshot) {
+        return held.submit(() -> start(shardId, topicId, timestampMs, onSnapshot));
+    }
+
+    private CompletableFuture<TopicIo.Survey> start(
+            int shardId, Uuid topicId, long timestampMs, Consumer<Shards.Snapshots> onSnapshot) {
         TopicImage topic = node.image().get().topic(topicId).orElse(null);
         if (topic == null) {
             return CompletableFuture.completedFuture(new TopicIo.Survey());
@@ -59,7 +69,7 @@ final class TopicSurveys {
                             }
                         },
                         () -> failForNow(taken));
-        return taken.thenCompose(snapshot -> limit.submit(() -> {
+        return taken.thenCompose(snapshot -> reads.submit(() -> {
             CompletableFuture<TopicIo.Survey> result = new CompletableFuture<>();
             try {
                 node.readers().execute(() -> read(topic, snapshot, timestampMs, result));

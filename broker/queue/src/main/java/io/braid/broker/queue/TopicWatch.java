@@ -22,10 +22,15 @@ final class TopicWatch implements FetchInterest {
 
     /** Returns the {@link TopicIo} of a shard. {@code limit} bounds the concurrent surveys. */
     static TopicIo of(QueueService.Node node, int shardId, Executor inbox, ConcurrencyLimiter limit) {
+        TopicSurveys surveys = new TopicSurveys(node, limit);
         return (topicId, timestampMs, listener) -> {
             TopicWatch watch = new TopicWatch(listener, inbox);
-            var unused = new TopicSurveys(node)
-                    .survey(shardId, topicId, timestampMs, snapshots -> snapshots.watchTopic(topicId, watch), limit)
+            var unused = surveys.survey(shardId, topicId, timestampMs, snapshots -> {
+                        // The removal of a watch that ended while its survey waited has already run.
+                        if (!watch.ended) {
+                            snapshots.watchTopic(topicId, watch);
+                        }
+                    })
                     .whenComplete((survey, thrown) -> watch.post(
                             thrown == null
                                     ? () -> listener.onSurvey(survey)

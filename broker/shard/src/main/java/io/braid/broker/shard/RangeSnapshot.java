@@ -25,7 +25,7 @@ public final class RangeSnapshot {
     private final PartitionViews views;
     private final Map<Integer, PartitionSnapshot> pending;
 
-    /** @param pending the partitions with an uncommitted entry or an open transaction, whose visible offsets the tables lack */
+    /** @param pending the partitions with an uncommitted entry or transaction marker, whose visible offsets the tables lack */
     RangeSnapshot(
             TopicRanges selected,
             int leaderEpoch,
@@ -67,7 +67,7 @@ public final class RangeSnapshot {
                         leaderEpoch,
                         state.logStartOffset(),
                         state.nextOffset(),
-                        state.nextOffset(),
+                        Math.max(state.logStartOffset(), state.firstOpenOffset()),
                         state.aborted(),
                         true,
                         true,

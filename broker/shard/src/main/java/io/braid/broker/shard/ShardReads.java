@@ -154,7 +154,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
             }
         };
         replica.forEachUncommitted(add);
-        log.transactions().forEachHeld(add);
+        log.transactions().forEachHeld(row -> {
+            if (log.transactions().isEnding(row)) {
+                add.accept(row);
+            }
+        });
         return new RangeSnapshot(selected, replica.leaderEpoch(), log.tableSnapshot(), log.views(), pending);
     }
 
