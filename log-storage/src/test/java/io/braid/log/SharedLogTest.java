@@ -44,6 +44,29 @@ class SharedLogTest {
     }
 
     @Test
+    void findsTheStartOffsetAtEveryLsnInSealedAndActiveSegments() throws Exception {
+        try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
+            long[][] ends = new long[101][3];
+            for (int lsn = 0; lsn < 100; lsn++) {
+                int partition = lsn < 5 ? 2 : lsn % 2;
+                append(log, partition, 1 + lsn % 3, lsn % 7 == 0 ? 30_000 : 100);
+                ends[lsn + 1] = ends[lsn].clone();
+                ends[lsn + 1][partition] += 1 + lsn % 3;
+                log.maintain();
+            }
+            assertThat(log.view(2).hot(0)).isFalse();
+
+            for (int lsn = 0; lsn < ends.length; lsn++) {
+                for (int partition = 0; partition < 3; partition++) {
+                    assertThat(log.view(partition).startOffsetAt(lsn))
+                            .as("partition %d, LSN %d", partition, lsn)
+                            .isEqualTo(ends[lsn][partition]);
+                }
+            }
+        }
+    }
+
+    @Test
     void batchesMayShareOneArray() {
         try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
             ByteBuffer first = Batches.filled(0, 0, 1, 50, 1);

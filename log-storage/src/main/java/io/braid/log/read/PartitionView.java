@@ -333,7 +333,25 @@ public final class PartitionView implements ReadableRecords {
 
     /** Returns the offset after the last batch below an LSN, or the log start offset if there is none. May block. */
     public long endOffsetBelow(long lsn) throws IOException {
-        long low = logStartOffset;
+        return searchLsn(lsn, logStartOffset);
+    }
+
+    /**
+     * Returns an offset from which a consumer reads exactly the batches at or above an LSN. May block, but reads no older
+     * segment while those batches are indexed in memory.
+     */
+    public long startOffsetAt(long lsn) throws IOException {
+        List<Segment> all = segments.inLogOrder();
+        int lastSealed = all.size() - 1;
+        while (lastSealed >= 0 && !all.get(lastSealed).isSealed()) {
+            lastSealed--;
+        }
+        boolean inMemory = lastSealed < 0 || all.get(lastSealed).endLsn() <= lsn;
+        return searchLsn(lsn, Math.max(logStartOffset, inMemory ? Math.min(oldestInMemory, nextOffset) : 0));
+    }
+
+    private long searchLsn(long lsn, long fromOffset) throws IOException {
+        long low = fromOffset;
         long high = nextOffset;
         while (low < high) {
             long middle = (low + high) >>> 1;

@@ -4,6 +4,7 @@ import io.braid.broker.BraidNode;
 import io.braid.broker.NodePlatform;
 import io.braid.broker.config.NodeConfig;
 import io.braid.protocol.runtime.NodeClock;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,15 +34,13 @@ public final class TestNode implements AutoCloseable {
 
     /** Starts a single node with another clock. */
     static TestNode start(NodeClock clock, Path data, String... settings) throws Exception {
+        return start(NodeRuntime.SYSTEM.withClock(clock), data, settings);
+    }
+
+    static TestNode start(NodeRuntime runtime, Path data, String... settings) throws Exception {
         NodePlatform real = NodePlatform.SYSTEM;
         NodePlatform platform = new NodePlatform(
-                real.runtime().withClock(clock),
-                real.files(),
-                real.disk(),
-                real.bootId(),
-                real.stores(),
-                real.logSizes(),
-                real.raft());
+                runtime, real.files(), real.disk(), real.bootId(), real.stores(), real.logSizes(), real.raft());
         return new TestNode(BraidNode.start(NodeConfig.parse(config(data, settings)), platform));
     }
 

@@ -109,7 +109,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private final Suspensions suspensions = new Suspensions();
     private final QueueBudget budget;
     // Separate limits keep descriptions from delaying the start of a queue.
-    private final ConcurrencyLimiter watchSurveys = new ConcurrencyLimiter(MAX_SURVEYS);
+    private final TopicSurveys watchSurveys;
     private final TopicSurveys statusSurveys;
     private final AtomicBoolean metadataChanged = new AtomicBoolean();
     /** Null until the topic exists. */
@@ -117,7 +117,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
 
     public QueueService(Node node) {
         this.node = node;
-        statusSurveys = new TopicSurveys(node, new ConcurrencyLimiter(MAX_SURVEYS));
+        statusSurveys = new TopicSurveys(node, MAX_SURVEYS);
+        watchSurveys = new TopicSurveys(node, MAX_SURVEYS);
         budget = new QueueBudget(node.memory().budgetBytes());
         reads = new QueueReads(node.shards(), node.image(), node.topicNames(), node.readers());
         partitions = new CoordinatorPartitions<>(
@@ -138,7 +139,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                 node.settings(),
                 (id, onNewRecords) -> new ShardQueueIo(
                         node, reads, sends, shardId, id, new LogWatch(onNewRecords, node.timer(), topic.id())),
-                TopicWatch.of(node, shardId, inbox, watchSurveys),
+                TopicWatch.of(node.shards(), shardId, inbox, watchSurveys),
                 inbox,
                 node.events(),
                 budget);
@@ -236,9 +237,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     public CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details) {
         return administer(shardId, core -> core.unloaded(group).wideTopics(topics))
                 .thenCompose(wide -> Futures.all(wide.stream()
-                        .map(topicId -> statusSurveys
-                                .survey(shardId, topicId, QueueSettings.EARLIEST, snapshots -> {})
-                                .thenApply(survey -> Map.entry(topicId, survey)))
+                        .map(topicId ->
+                                statusSurveys.survey(shardId, topicId).thenApply(survey -> Map.entry(topicId, survey)))
                         .toList()))
                 .thenCompose(surveys -> administer(shardId, core -> list(core, group, topics, surveys)))
                 .thenCompose(listing -> complete(listing, details));

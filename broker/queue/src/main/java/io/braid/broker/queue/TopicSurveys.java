@@ -1,9 +1,8 @@
 package io.braid.broker.queue;
 
 import io.braid.broker.queue.core.TopicIo;
-import io.braid.broker.queue.read.QueueLog;
+import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
-import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.PartitionKey;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,34 +22,35 @@ import org.apache.kafka.common.protocol.Errors;
 final class TopicSurveys {
     private static final long STORE_WAIT_MS = 5_000;
 
-    /**
-     * The number of surveys that hold a snapshot, and with it a copy of the shard's open transactions. It exceeds the number of reads,
-     * because the snapshot determines where a queue with {@code latest} starts.
-     */
-    private static final int MAX_SNAPSHOTS = 8;
+    /** Finds the start offset of a partition. May block. */
+    interface Starts {
+        long find(TopicImage topic, int partition, PartitionSnapshot snapshot) throws IOException;
+    }
 
     private final QueueService.Node node;
-    private final ConcurrencyLimiter reads;
-    private final ConcurrencyLimiter held = new ConcurrencyLimiter(MAX_SNAPSHOTS);
+    private final ConcurrencyLimiter limit;
 
-    /** @param reads bounds the reads that run at the same time */
-    TopicSurveys(QueueService.Node node, ConcurrencyLimiter reads) {
+    /** @param atATime the number of concurrent surveys, each of which holds a copy of its shard's open transactions */
+    TopicSurveys(QueueService.Node node, int atATime) {
         this.node = node;
-        this.reads = reads;
+        limit = new ConcurrencyLimiter(atATime);
+    }
+
+    /** Surveys a topic from its log start offsets. Fails with NOT_LEADER_OR_FOLLOWER for any cause that a retry resolves. */
+    CompletableFuture<TopicIo.Survey> survey(int shardId, Uuid topicId) {
+        return survey(shardId, topicId, () -> {}, (topic, partition, snapshot) -> snapshot.logStartOffset());
     }
 
     /**
-     * Surveys a topic. Fails with NOT_LEADER_OR_FOLLOWER for any cause that a retry resolves.
+     * Surveys a topic with other start offsets. A survey that is canceled while it waits does not run.
      *
      * @param onSnapshot runs on the shard thread at the moment that the survey describes
      */
-    CompletableFuture<TopicIo.Survey> survey(
-            int shardId, Uuid topicId, long timestampMs, Consumer<Shards.Snapshots> onSnapshot) {
-        return held.submit(() -> start(shardId, topicId, timestampMs, onSnapshot));
+    CompletableFuture<TopicIo.Survey> survey(int shardId, Uuid topicId, Runnable onSnapshot, Starts starts) {
+        return limit.submit(() -> start(shardId, topicId, onSnapshot, starts));
     }
 
-    private CompletableFuture<TopicIo.Survey> start(
-            int shardId, Uuid topicId, long timestampMs, Consumer<Shards.Snapshots> onSnapshot) {
+    private CompletableFuture<TopicIo.Survey> start(int shardId, Uuid topicId, Runnable onSnapshot, Starts starts) {
         TopicImage topic = node.image().get().topic(topicId).orElse(null);
         if (topic == null) {
             return CompletableFuture.completedFuture(new TopicIo.Survey());
@@ -62,37 +61,33 @@ final class TopicSurveys {
                         shardId,
                         (snapshots, removal) -> {
                             if (snapshots.committedLog(Long.MAX_VALUE, null).isPresent()) {
-                                onSnapshot.accept(snapshots);
+                                onSnapshot.run();
                                 // The topic may have grown since this image.
                                 taken.complete(snapshots.range(
                                         new TopicRanges(topicId, RangeSet.range(0, PartitionKey.FIRST_MOVED))));
                             }
                         },
                         () -> failForNow(taken));
-        return taken.thenCompose(snapshot -> reads.submit(() -> {
+        return taken.thenCompose(snapshot -> {
             CompletableFuture<TopicIo.Survey> result = new CompletableFuture<>();
             try {
-                node.readers().execute(() -> read(topic, snapshot, timestampMs, result));
+                node.readers().execute(() -> read(topic, snapshot, starts, result));
             } catch (RejectedExecutionException e) {
                 failForNow(result);
             }
             return result;
-        }));
+        });
     }
 
     private void read(
-            TopicImage topic, RangeSnapshot partitions, long timestampMs, CompletableFuture<TopicIo.Survey> result) {
+            TopicImage topic, RangeSnapshot partitions, Starts starts, CompletableFuture<TopicIo.Survey> result) {
         try {
             TopicIo.Survey survey = new TopicIo.Survey();
-            partitions.forEach((partition, snapshot) -> survey.add(
-                    partition,
-                    QueueLog.of(topic, partition, snapshot, false).findOffset(timestampMs),
-                    snapshot.highWatermark()));
+            partitions.forEach((partition, snapshot) ->
+                    survey.add(partition, starts.find(topic, partition, snapshot), snapshot.highWatermark()));
             result.complete(survey);
         } catch (NotCachedException e) {
-            if (!node.shards()
-                    .remoteScans()
-                    .tryRun(STORE_WAIT_MS, () -> read(topic, partitions, timestampMs, result))) {
+            if (!node.shards().remoteScans().tryRun(STORE_WAIT_MS, () -> read(topic, partitions, starts, result))) {
                 failForNow(result);
             }
         } catch (SegmentDeletedException | ClosedChannelException | StoreException e) {

@@ -1,11 +1,17 @@
 package io.braid.broker.queue;
 
+import io.braid.broker.config.QueueSettings;
 import io.braid.broker.queue.core.TopicIo;
+import io.braid.broker.queue.read.QueueLog;
+import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.share.PartitionBits;
 import io.braid.log.index.PartitionKey;
-import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.braid.log.read.PartitionView;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Passes the commits of a wide topic to its core, with one request for all that occur in the meantime. Owned by the shard thread. */
@@ -13,6 +19,14 @@ final class TopicWatch implements FetchInterest {
     private final TopicIo.Listener listener;
     private final Executor inbox;
     private final PartitionBits written = new PartitionBits();
+    /** The partitions that were written while the survey waited. Passes to the survey's thread with the snapshot. */
+    private final PartitionBits writtenEarly = new PartitionBits();
+
+    /** Null unless the survey is in progress. */
+    private CompletableFuture<TopicIo.Survey> survey;
+
+    private boolean registered;
+    private boolean awaitsSnapshot;
     private boolean ended;
 
     private TopicWatch(TopicIo.Listener listener, Executor inbox) {
@@ -20,33 +34,63 @@ final class TopicWatch implements FetchInterest {
         this.inbox = inbox;
     }
 
-    /** Returns the {@link TopicIo} of a shard. {@code limit} bounds the concurrent surveys. */
-    static TopicIo of(QueueService.Node node, int shardId, Executor inbox, ConcurrencyLimiter limit) {
-        TopicSurveys surveys = new TopicSurveys(node, limit);
+    /** Returns the {@link TopicIo} of a shard. */
+    static TopicIo of(Shards shards, int shardId, Executor inbox, TopicSurveys surveys) {
         return (topicId, timestampMs, listener) -> {
             TopicWatch watch = new TopicWatch(listener, inbox);
-            var unused = surveys.survey(shardId, topicId, timestampMs, snapshots -> {
-                        // The removal of a watch that ended while its survey waited has already run.
-                        if (!watch.ended) {
-                            snapshots.watchTopic(topicId, watch);
-                        }
-                    })
-                    .whenComplete((survey, thrown) -> watch.post(
-                            thrown == null
-                                    ? () -> listener.onSurvey(survey)
-                                    : () -> listener.onFailure(Errors.maybeUnwrapException(thrown))));
+            shards.read(shardId, (snapshots, removal) -> watch.begin(snapshots, topicId, timestampMs, surveys), () -> {
+                if (!watch.registered) {
+                    watch.onChange();
+                }
+            });
             return () -> {
-                watch.ended = true;
-                node.shards()
-                        .unregister(shardId, (snapshots, removal) -> removal.remove(topicId, ALL_PARTITIONS, watch));
+                watch.end();
+                shards.unregister(shardId, (snapshots, removal) -> removal.remove(topicId, ALL_PARTITIONS, watch));
             };
         };
+    }
+
+    /** Registers the watch and fixes the position of {@code latest}, which must not depend on how long the survey waits. */
+    private void begin(Shards.Snapshots snapshots, Uuid topicId, long timestampMs, TopicSurveys surveys) {
+        CommittedLog committed = snapshots.committedLog(Long.MAX_VALUE, null).orElse(null);
+        if (ended || committed == null) {
+            return;
+        }
+        snapshots.watchTopic(topicId, this);
+        awaitsSnapshot = timestampMs == QueueSettings.LATEST;
+        long startLsn = committed.log().offsets().lsn(committed.endOffset());
+        TopicSurveys.Starts starts = (topic, partition, snapshot) -> writtenEarly.contains(partition)
+                ? ((PartitionView) snapshot.view().orElseThrow()).startOffsetAt(startLsn)
+                : QueueLog.of(topic, partition, snapshot, false).findOffset(timestampMs);
+        survey = surveys.survey(committed.log().shardId(), topicId, () -> awaitsSnapshot = false, starts);
+        registered = true;
+        var unused = survey.whenComplete((result, thrown) -> post(() -> onSurveyed(result, thrown)));
+    }
+
+    private void onSurveyed(TopicIo.Survey result, Throwable thrown) {
+        survey = null;
+        writtenEarly.clear();
+        if (thrown == null) {
+            listener.onSurvey(result);
+        } else {
+            listener.onFailure(Errors.maybeUnwrapException(thrown));
+        }
+    }
+
+    private void end() {
+        ended = true;
+        if (survey != null) {
+            survey.cancel(false);
+        }
     }
 
     @Override
     public void onPartitionData(int storedAs, int bytes) {
         if (ended || storedAs >= PartitionKey.FIRST_MOVED) {
             return;
+        }
+        if (awaitsSnapshot) {
+            writtenEarly.add(storedAs);
         }
         boolean first = written.isEmpty();
         written.add(storedAs);
