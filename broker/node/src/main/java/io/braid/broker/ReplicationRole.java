@@ -31,7 +31,7 @@ import java.util.concurrent.ExecutorService;
  * follows. Owned by the thread that starts and stops the node.
  */
 final class ReplicationRole implements Component {
-    private static final long EXPIRY_INTERVAL_MS = 5000;
+    private static final long EXPIRY_INTERVAL_MS = 1000;
     private static final int READER_THREADS = 2;
     private static final int MAX_REQUEST_BYTES = 16 << 20;
     private static final int MAX_CLIENT_BYTES = 1 << 20; // the room for a forwarded client's identity
@@ -165,7 +165,7 @@ final class ReplicationRole implements Component {
         }
     }
 
-    /** Periodically releases the snapshots that followers have abandoned. */
+    /** Periodically releases the snapshots that followers no longer need. */
     @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(EXPIRY_INTERVAL_MS, handler::expire);

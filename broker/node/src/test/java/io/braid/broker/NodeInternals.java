@@ -3,9 +3,12 @@ package io.braid.broker;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
+import io.braid.log.SharedLog;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /** Gives tests in other packages the state of a node that no request returns. */
@@ -38,5 +41,13 @@ public final class NodeInternals {
     /** Returns the totals of the broker's downloads from the object store. */
     public static MeteredStore.Totals downloads(BraidNode node) {
         return node.archive().store().orElseThrow().totals(StoreOperation.GET);
+    }
+
+    /** Reads a shard's log on its thread. Returns empty while the shard is not open. */
+    public static <T> Optional<T> inspect(BraidNode node, int shardId, Function<SharedLog, T> read) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        return node.shards().inspect(shardId, log -> result.complete(read.apply(log)))
+                ? Optional.of(result.join())
+                : Optional.empty();
     }
 }

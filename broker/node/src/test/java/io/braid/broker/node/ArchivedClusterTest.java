@@ -9,12 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.NodeInternals;
 import io.braid.controller.Command;
+import io.braid.log.SharedLog;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ArchivedClusterTest {
     private static final String TOPIC = "history";
+    private static final String CATCH_UP_RATE = "replica.catch.up.bytes.per.second";
     private static final int RECORDS = 200;
     private static final int BYTES = 50_000;
     private static final Map<TopicPartition, OffsetAndMetadata> COMMITTED =
@@ -88,6 +95,50 @@ class ArchivedClusterTest {
                             .get())
                     .isEqualTo(COMMITTED);
         }
+    }
+
+    @Test
+    void throttledFollowerCatchesUpWithoutASecondCopy(@TempDir Path directory) throws Exception {
+        String[] settings = TieredTopics.settings(directory.resolve("store"), CATCH_UP_RATE + "=131072");
+        try (var cluster = TestCluster.inThisJvm(directory, 3, settings)) {
+            cluster.createTopic(TOPIC, 1, TIERED);
+            cluster.awaitInSync(TOPIC, 3);
+            int leader = cluster.leader(TOPIC);
+            int slow = leader % 3 + 1;
+            cluster.take(slow).close();
+            archive(cluster, 0, 20);
+            AtomicInteger written = new AtomicInteger(20);
+            var started = new FutureTask<>(() -> {
+                cluster.start(slow);
+                return cluster.node(slow);
+            });
+            try (var producer = cluster.node(leader).producer()) {
+                new Thread(started).start();
+                Waits.await("the copy").pollInterval(Duration.ofMillis(50)).until(() -> {
+                    write(producer, TOPIC, written.get(), written.incrementAndGet(), BYTES);
+                    return started.isDone()
+                            && inspect(started.get(), SharedLog::nextLsn).orElse(0L) >= 20;
+                });
+                write(producer, TOPIC, written.get(), written.addAndGet(40), BYTES);
+            }
+            TestNode follower = started.get();
+            SharedLog copy = inspect(follower, log -> log).orElseThrow();
+            long laterLsn = Math.min(
+                    inspect(follower, SharedLog::nextLsn).orElseThrow() + 15,
+                    inspect(cluster.node(leader), SharedLog::nextLsn).orElseThrow());
+            Waits.await("throttled fetches")
+                    .until(() -> inspect(follower, SharedLog::nextLsn).orElse(0L) >= laterLsn);
+
+            RawShareMember.configure(cluster.admin(), ConfigResource.Type.BROKER, "", CATCH_UP_RATE, "1000000000");
+            cluster.awaitInSync(TOPIC, 3);
+
+            assertThat(inspect(follower, log -> log)).containsSame(copy);
+            awaitLocalStart(cluster.admin(), TOPIC, written.get());
+        }
+    }
+
+    private static <T> Optional<T> inspect(TestNode node, Function<SharedLog, T> read) {
+        return NodeInternals.inspect(node.node(), 0, read);
     }
 
     @Test

@@ -104,9 +104,9 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         }
     }
 
-    /** Releases snapshots that followers have abandoned. Must be called periodically. */
+    /** Releases snapshots that followers no longer need. Must be called periodically. */
     public void expire() {
-        snapshots.expire(runtime.nowNs());
+        snapshots.expire(membership);
     }
 
     @Override

@@ -207,6 +207,7 @@ final class SnapshotCopier implements AutoCloseable {
         if (snapshot.manifest().bytes() <= SMALL_COPY_BYTES) {
             endTurn();
         }
+        boolean installed = false;
         try (SnapshotInstall install = target.begin(job.shardId(), snapshot.manifest())) {
             LOG.info(
                     "event=replica_copy_started shard={} leader={} end_lsn={} bytes={} missing_bytes={}",
@@ -219,13 +220,17 @@ final class SnapshotCopier implements AutoCloseable {
                 return false;
             }
             target.finish(job.shardId(), install, job.leaderEpoch(), job.wanted());
+            installed = true;
             LOG.info(
                     "event=replica_copied shard={} end_lsn={}",
                     job.shardId(),
                     snapshot.manifest().endLsn());
             return true;
         } finally {
-            release(client, snapshot.snapshotId());
+            // The leader keeps an installed snapshot, and with it the later entries, while this replica catches up.
+            if (!installed) {
+                release(client, snapshot.snapshotId());
+            }
         }
     }
 

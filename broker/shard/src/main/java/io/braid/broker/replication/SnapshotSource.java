@@ -4,6 +4,8 @@ import io.braid.broker.peer.ReplicaSnapshotChunkRequest;
 import io.braid.broker.peer.ReplicaSnapshotChunkResponse;
 import io.braid.broker.peer.ReplicaSnapshotRequest;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotManifest;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -28,12 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves shard snapshots: pins the files of a log for a follower and returns their contents. A snapshot that is not
- * read for a minute is released. Thread-safe; files are read on reader threads.
+ * Serves shard snapshots: pins the files of a log for a follower and returns their contents. A snapshot is released
+ * when its {@link SnapshotLease} ends. Thread-safe; files are read on reader threads.
  */
 public final class SnapshotSource implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSource.class);
-    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int MAX_CHUNK_BYTES = 4 << 20;
 
     /** Takes a snapshot of a shard's log. */
@@ -56,17 +56,12 @@ public final class SnapshotSource implements AutoCloseable {
     }
 
     /** A snapshot that is pinned for one follower. */
-    private static final class Copy {
-        final int brokerId;
-        final int shardId;
-        final LogSnapshot snapshot;
-        volatile long usedNs;
-
-        Copy(int brokerId, int shardId, LogSnapshot snapshot, long nowNs) {
-            this.brokerId = brokerId;
-            this.shardId = shardId;
-            this.snapshot = snapshot;
-            this.usedNs = nowNs;
+    private record Copy(int brokerId, int shardId, LogSnapshot snapshot, SnapshotLease lease) {
+        boolean hasEnded(ClusterImage image, long nowNs) {
+            boolean fenced = image.broker(brokerId).map(BrokerImage::fenced).orElse(true);
+            return image.shard(shardId)
+                    .map(shard -> lease.hasEnded(shard, fenced, nowNs))
+                    .orElse(true);
         }
     }
 
@@ -90,7 +85,7 @@ public final class SnapshotSource implements AutoCloseable {
         logs.snapshot(request.shardId(), forMove, new SnapshotCallback() {
             @Override
             public void found(LogSnapshot snapshot) {
-                read(context, () -> opened(brokerId, request.shardId(), snapshot), ReplicaSnapshotResponse::failed);
+                read(context, () -> opened(brokerId, shard, snapshot), ReplicaSnapshotResponse::failed);
             }
 
             @Override
@@ -100,7 +95,7 @@ public final class SnapshotSource implements AutoCloseable {
         });
     }
 
-    private ApiMessage opened(int brokerId, int shardId, LogSnapshot snapshot) throws IOException {
+    private ApiMessage opened(int brokerId, ShardImage shard, LogSnapshot snapshot) throws IOException {
         SnapshotManifest manifest;
         try {
             manifest = snapshot.manifest();
@@ -108,9 +103,9 @@ public final class SnapshotSource implements AutoCloseable {
             snapshot.close();
             throw e;
         }
-        closeIf(copy -> copy.brokerId == brokerId && copy.shardId == shardId);
+        closeIf(copy -> copy.brokerId == brokerId && copy.shardId == shard.id());
         long id = lastId.incrementAndGet();
-        copies.put(id, new Copy(brokerId, shardId, snapshot, runtime.nowNs()));
+        copies.put(id, new Copy(brokerId, shard.id(), snapshot, new SnapshotLease(brokerId, shard, runtime.nowNs())));
         return ReplicaSnapshotResponse.of(id, manifest);
     }
 
@@ -125,7 +120,7 @@ public final class SnapshotSource implements AutoCloseable {
             copy.snapshot.close();
             context.reply(ReplicaSnapshotChunkResponse.of(FetchedRecords.EMPTY));
         } else {
-            copy.usedNs = runtime.nowNs();
+            copy.lease.onRead(runtime.nowNs());
             read(context, () -> bytes(copy.snapshot, request), ReplicaSnapshotChunkResponse::failed);
         }
     }
@@ -144,9 +139,10 @@ public final class SnapshotSource implements AutoCloseable {
                         : FetchedRecords.EMPTY);
     }
 
-    /** Releases the snapshots that have not been read recently. */
-    void expire(long nowNs) {
-        closeIf(copy -> nowNs - copy.usedNs > IDLE_NS);
+    /** Releases the snapshots whose lease has ended. */
+    void expire(ClusterView membership) {
+        // A snapshot that opens during this pass must not be compared with an older image.
+        closeIf(copy -> copy.hasEnded(membership.image(), runtime.nowNs()));
     }
 
     @Override

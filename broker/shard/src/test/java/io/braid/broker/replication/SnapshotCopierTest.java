@@ -42,7 +42,7 @@ class SnapshotCopierTest {
     }
 
     @Test
-    void everyCopyReleasesTheLeadersSnapshot() throws IOException {
+    void everyFailedCopyReleasesTheLeadersSnapshot() throws IOException {
         ProtocolServer leader = ProtocolServer.bind(
                 ServerConfig.of("INTER", "127.0.0.1", 0),
                 ReplicationApis.CATALOG,
