@@ -67,16 +67,19 @@ final class DiskFaults {
 
     private void corrupt(LogProcess process, Path directory, Predicate<Path> eligible) {
         Path log = directory.resolve("shards/" + LogProcess.SHARD);
-        if (!corrupts || process.promises.damage != Promises.Damage.NONE || !Files.exists(log) || chance.oneIn(2)) {
+        if (!corrupts || !Files.exists(log)) {
             return;
         }
         try (Stream<Path> all = Files.walk(log)) {
+            if (process.promises.damageOf(log) != Promises.Damage.NONE || chance.oneIn(2)) {
+                return;
+            }
             List<Path> files = all.filter(Files::isRegularFile).filter(eligible).toList();
             if (!files.isEmpty()) {
                 Path file = chance.pick(files);
                 boolean redundant =
                         file.getFileName().toString().matches(".*\\.(idx|tmp|precreated)|forced|log.properties");
-                process.promises.damage = redundant ? Promises.Damage.REDUNDANT : Promises.Damage.ESSENTIAL;
+                process.promises.onCorrupted(log, redundant ? Promises.Damage.REDUNDANT : Promises.Damage.ESSENTIAL);
                 process.disk.corrupt(file);
                 run.tally().count("files corrupted");
             }

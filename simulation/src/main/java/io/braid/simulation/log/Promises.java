@@ -57,12 +57,28 @@ final class Promises {
 
     /** Adopts the snapshot if its directory has become the log, and returns whether it has. */
     boolean resolveInstall(Path log) throws IOException {
-        boolean installed =
-                installing != null && Files.exists(log) && identity(log).equals(installDirectory);
+        boolean installed = isInstalledCopy(log);
         if (installed) {
             adopt(installing);
         }
         return installed;
+    }
+
+    /** Returns the corruption in a log's directory, which may hold a snapshot that no process has opened yet. */
+    Damage damageOf(Path log) throws IOException {
+        return isInstalledCopy(log) ? installing.damage() : damage;
+    }
+
+    void onCorrupted(Path log, Damage injected) throws IOException {
+        if (isInstalledCopy(log)) {
+            installing = new Snapshot(installing.history(), installing.committedLsn(), injected);
+        } else {
+            damage = injected;
+        }
+    }
+
+    private boolean isInstalledCopy(Path log) throws IOException {
+        return installing != null && Files.exists(log) && identity(log).equals(installDirectory);
     }
 
     private static Object identity(Path directory) throws IOException {

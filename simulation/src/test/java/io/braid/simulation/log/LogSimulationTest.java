@@ -54,13 +54,21 @@ class LogSimulationTest {
         assertThat(outcome.tally()).containsKeys("I/O errors", "files corrupted");
     }
 
-    /** The fingerprint covers every line of the trace, and thus the checksum of every write. */
+    /** In this seed, a process fails after a snapshot has replaced its log, and a segment is corrupted before it restarts. */
+    @Test
+    void corruptionOfASnapshotThatWasNeverOpenedIsReported() {
+        Outcome outcome = run(537202584);
+        assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        assertThat(outcome.tally()).containsKey("corrupt logs replaced");
+    }
+
     /** In this seed, a truncation's fsync fails, and the power fails while recovery completes the truncation. */
     @Test
     void recoveryMakesATruncationDurableBeforeItRemovesEntries() {
         assertThat(run(8031).violation()).isNull();
     }
 
+    /** The fingerprint covers every line of the trace, and thus the checksum of every write. */
     @Test
     void seedGivesTheSameTraceInAnotherJvm() throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
