@@ -147,7 +147,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         if (controllers.contains(node)) {
             retryQuorumChange("quorum", "replace", Integer.toString(node));
         }
-        launch(node, addedControllerArguments(node));
+        launch(node);
     }
 
     /**
@@ -160,7 +160,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
         controllers.remove(removed);
         retryQuorumChange("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
         controllers.add(successor);
-        launch(successor, addedControllerArguments(successor));
+        launch(successor);
         requireReady(successor, COPY_TIMEOUT);
         operateOrFail("shards", "drain", Integer.toString(removed), "--wait");
         operateOrFail("brokers", "remove", Integer.toString(removed));
@@ -168,7 +168,7 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     /** Returns the extra arguments for a node that was added as a controller later. */
     private List<String> addedControllerArguments(int node) {
-        return node <= BraidNodes.controllers(setup.nodes())
+        return node <= BraidNodes.controllers(setup.nodes()) || !controllers.contains(node)
                 ? List.of()
                 : List.of(
                         "--set",
@@ -302,7 +302,9 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     @Override
     public void launch(int node, List<String> more) throws IOException {
-        super.launch(node, more);
+        List<String> arguments = new ArrayList<>(addedControllerArguments(node));
+        arguments.addAll(more);
+        super.launch(node, arguments);
         proxies.launched(node, pid(node));
     }
 }
