@@ -205,9 +205,13 @@ public final class PlanExecutor {
         endFault("starting node " + victim + " with the old copy");
         machines.launch(victim);
         if (!machines.awaitReady(victim, START) && !machines.runs(victim)) {
-            machines.unexpectedExits(); // Not an anomaly: a node may reject the copy if it says why.
+            // One exit is not an anomaly: a node may reject the copy if it says why.
+            List<String> exits = machines.unexpectedExits();
             notes.accept("node " + victim + " rejected the copy: " + lastLine(machines.log(victim)));
             machines.startEmpty(victim);
+            if (exits.size() > 1) {
+                throw new IOException("expected only one exit, but " + String.join("; ", exits));
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.chaos.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.chaos.cluster.Links;
 import io.braid.chaos.cluster.Machines;
@@ -93,11 +94,22 @@ class PlanExecutorTest {
         Files.createDirectories(machines.data(2));
         Files.writeString(machines.log(2), "started\nthis copy is old: remove it\n");
         machines.refusesItsDirectory = true;
+        machines.exits = List.of("node 2 exited");
 
         course.round(Plan.OLD_DIRECTORY, 2);
 
         assertThat(done).endsWith("launch 2", "start empty 2");
         assertThat(notes).last().isEqualTo("node 2 rejected the copy: this copy is old: remove it");
+    }
+
+    @Test
+    void rejectedDirectoryDoesNotHideTheExitOfAnotherNode() throws Exception {
+        Files.createDirectories(machines.data(2));
+        Files.writeString(machines.log(2), "this copy is old\n");
+        machines.refusesItsDirectory = true;
+        machines.exits = List.of("node 2 exited", "node 3 exited");
+
+        assertThatThrownBy(() -> course.round(Plan.OLD_DIRECTORY, 2)).hasMessageContaining("node 3 exited");
     }
 
     @Test
@@ -125,6 +137,7 @@ class PlanExecutorTest {
         private final Set<Integer> running = new HashSet<>(Set.of(1, 2, 3));
         private Action whenKilled = () -> {};
         private boolean refusesItsDirectory;
+        List<String> exits = List.of();
         private boolean canFill = true;
 
         @Override
@@ -209,7 +222,7 @@ class PlanExecutorTest {
 
         @Override
         public List<String> unexpectedExits() {
-            return List.of();
+            return exits;
         }
 
         @Override

@@ -197,9 +197,9 @@ public class LocalCluster implements NodeCluster {
     @Override
     public List<String> unexpectedExits() {
         return nodes.entrySet().stream()
-                .filter(node -> node.getValue().exitedUnexpectedly())
-                .map(node -> "node " + node.getKey() + " exited with status "
-                        + node.getValue().exitStatus() + "; see " + log(node.getKey()))
+                .flatMap(node -> node.getValue().takeUnexpectedExits().stream()
+                        .map(status -> "node " + node.getKey() + " exited with status " + status + "; see "
+                                + log(node.getKey())))
                 .collect(Collectors.toList());
     }
 

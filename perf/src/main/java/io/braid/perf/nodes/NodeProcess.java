@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The command, log file and current process of one node. Any thread may call {@link #pid}, {@link #runs} and
- * {@link #exitedUnexpectedly}.
+ * {@link #takeUnexpectedExits}.
  */
 final class NodeProcess {
     private static final long MAX_READ_BYTES = 16 << 20;
@@ -25,6 +25,7 @@ final class NodeProcess {
     private final Map<String, String> environment;
     private final Path log;
     private final String readyText;
+    private final List<Integer> unexpectedExits = new ArrayList<>();
     private volatile Process process;
     private long logSeen;
     private boolean ready;
@@ -50,6 +51,7 @@ final class NodeProcess {
         if (runs()) {
             return;
         }
+        recordUnexpectedExit();
         List<String> all = new ArrayList<>(command);
         all.addAll(more);
         ProcessBuilder builder = new ProcessBuilder(all);
@@ -76,13 +78,19 @@ final class NodeProcess {
         return runs() && paused;
     }
 
-    /** Returns true once for each unexpected exit. */
-    synchronized boolean exitedUnexpectedly() {
-        if (wanted && process != null && !process.isAlive()) {
+    /** Returns the status of each unexpected exit since the last call, even if a kill or a restart followed it. */
+    synchronized List<Integer> takeUnexpectedExits() {
+        recordUnexpectedExit();
+        List<Integer> statuses = List.copyOf(unexpectedExits);
+        unexpectedExits.clear();
+        return statuses;
+    }
+
+    private synchronized void recordUnexpectedExit() {
+        if (wanted && !process.isAlive()) {
             wanted = false;
-            return true;
+            unexpectedExits.add(process.exitValue());
         }
-        return false;
     }
 
     /** Returns the pid, or -1 if the node is not running. */
@@ -163,6 +171,7 @@ final class NodeProcess {
     }
 
     private synchronized void unwanted() {
+        recordUnexpectedExit();
         wanted = false;
     }
 

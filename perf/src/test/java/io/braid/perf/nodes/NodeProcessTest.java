@@ -34,7 +34,7 @@ class NodeProcessTest {
 
             node.kill();
             assertThat(node.runs()).isFalse();
-            assertThat(node.exitedUnexpectedly()).isFalse();
+            assertThat(node.takeUnexpectedExits()).isEmpty();
 
             Path silent = Files.createFile(directory.resolve("silent"));
             node.launch(List.of(silent.toString()));
@@ -50,9 +50,27 @@ class NodeProcessTest {
         node.launch(List.of());
 
         assertThat(node.awaitReady(SOON)).isFalse();
-        assertThat(node.exitedUnexpectedly()).isTrue();
-        assertThat(node.exitedUnexpectedly()).isFalse();
+        assertThat(node.takeUnexpectedExits()).containsExactly(3);
+        assertThat(node.takeUnexpectedExits()).isEmpty();
         assertThat(node.exitStatus()).isEqualTo(3);
+    }
+
+    @Test
+    void laterRestartsAndSignalsDoNotHideUnexpectedExits() throws Exception {
+        NodeProcess node = node("exit $0");
+
+        crash(node, 3);
+        crash(node, 4);
+        node.kill();
+        crash(node, 5);
+        node.terminate(SOON);
+
+        assertThat(node.takeUnexpectedExits()).containsExactly(3, 4, 5);
+    }
+
+    private static void crash(NodeProcess node, int status) throws Exception {
+        node.launch(List.of(Integer.toString(status)));
+        assertThat(node.awaitReady(SOON)).isFalse();
     }
 
     @Test
@@ -65,7 +83,7 @@ class NodeProcessTest {
         assertThat(node.paused()).isTrue();
         assertThat(node.terminate(SOON)).isTrue();
         assertThat(node.runs()).isFalse();
-        assertThat(node.exitedUnexpectedly()).isFalse();
+        assertThat(node.takeUnexpectedExits()).isEmpty();
     }
 
     @Test
