@@ -8,7 +8,7 @@ source=target/manual-source
 site=target/manual
 max_words=60000
 generated=(docs/reference/{configuration,metrics,resource-limits,performance}.md)
-manual=(README.md CONTRIBUTING.md SECURITY.md docs ':!docs/plan.md')
+manual=(README.md CONTRIBUTING.md SECURITY.md docs)
 
 status=0
 fail() { echo "FAIL $*" >&2; status=1; }
