@@ -18,9 +18,9 @@ x-node: &node
   build:
     context: .
   restart: unless-stopped
-  stop_grace_period: 30s
-  # Covers the heap, the same amount for buffers and code, and the page cache for recent writes. Extra memory enlarges the cache.
-  mem_limit: ${NODE_MEMORY:-1g}
+  stop_grace_period: 120s
+  # Covers the heap, as much direct memory, and 280 MiB for the JVM. The page cache gets what those leave unused.
+  mem_limit: ${NODE_MEMORY:-1100m}
   security_opt: ["no-new-privileges:true"]
   cap_drop: [ALL]
 

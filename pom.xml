@@ -4,7 +4,7 @@
 
   <groupId>io.braid</groupId>
   <artifactId>braid</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Braid</name>
   <description>A Kafka-compatible event-streaming broker for millions of partitions</description>
@@ -33,7 +33,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-12-30T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <agrona.version>2.6.0</agrona.version>
     <!-- The version that kafka-clients uses. -->
@@ -46,6 +46,8 @@
     <avro.version>1.12.2</avro.version>
     <awaitility.version>4.3.0</awaitility.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <batik.version>1.19</batik.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <error-prone.version>2.42.0</error-prone.version>
     <google-protos.version>2.85.0</google-protos.version>
@@ -58,12 +60,11 @@
     <kafka.version>4.4.0</kafka.version>
     <kerby.version>2.1.2</kerby.version>
     <asm.version>9.8</asm.version>
-    <logback.version>1.5.32</logback.version>
+    <logback.version>1.5.38</logback.version>
     <micrometer.version>1.16.6</micrometer.version>
     <netty.version>4.2.20.Final</netty.version>
     <!-- The versions that kafka-clients is built with. -->
     <jackson.version>2.21.7</jackson.version>
-    <bouncycastle.version>1.83</bouncycastle.version>
     <jose4j.version>0.9.6</jose4j.version>
     <netty-tcnative.version>2.0.85.Final</netty-tcnative.version>
     <palantir-java-format.version>2.66.0</palantir-java-format.version>
@@ -82,16 +83,18 @@
     <!-- JVM options that Chronicle Queue needs, and that suppress warnings on JDK 25. bin/braid passes the same options. -->
     <braid.jvm.opens>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED</braid.jvm.opens>
     <braid.jvm.flags>-Dchronicle.analytics.disable=true -Dchronicle.announcer.disable=true -Dio.netty.tryReflectionSetAccessible=true</braid.jvm.flags>
-    <!-- -Dbraid.warnings=-Xlint:all prints all warnings instead of failing the build. -->
-    <braid.warnings>-Werror</braid.warnings>
-    <!-- Tests are short-lived, so the C1 compiler and the serial collector halve their CPU time. -->
-    <braid.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</braid.test.jit>
+    <!-- Tests are short-lived, so the C1 compiler and the serial collector halve their CPU time. With C1 alone, the default code
+         cache has 48 MB, which the node tests fill. The JVM then only interprets new code. -->
+    <braid.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m</braid.test.jit>
     <forkCount>2</forkCount>
+    <!-- Each JVM compiles the same code again, so only modules whose tests mostly wait for elections and timeouts use more. -->
+    <braid.test.integrationForks>2</braid.test.integrationForks>
     <!-- The test tiers (CONTRIBUTING.md), as JUnit tag expressions. Modules whose tests mostly run nodes override the first. -->
     <braid.test.integration>integration</braid.test.integration>
     <braid.test.excludedTags>(${braid.test.integration}) | release | scripted</braid.test.excludedTags>
     <!-- That Chronicle class asserts that a document fits in a mapped chunk. Large batches do not, and its code does not rely on it. -->
-    <argLine>${braid.jvm.opens} ${braid.jvm.flags} -da:net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore -Xmx1g ${braid.test.jit}</argLine>
+    <!-- The locale is fixed, as in the braid command, because some libraries depend on it. -->
+    <argLine>${braid.jvm.opens} ${braid.jvm.flags} -da:net.openhft.chronicle.queue.impl.single.SingleChronicleQueueStore -Duser.language=en -Duser.country=US -Xmx1g ${braid.test.jit}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -236,6 +239,17 @@
           <!-- The charts need neither PDF nor animated GIF output. -->
           <exclusion><groupId>de.rototor.pdfbox</groupId><artifactId>graphics2d</artifactId></exclusion>
           <exclusion><groupId>com.madgag</groupId><artifactId>animated-gif-lib</artifactId></exclusion>
+          <!-- Its only license is the LGPL. Batik writes the SVG files instead. -->
+          <exclusion><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.xmlgraphics</groupId>
+        <artifactId>batik-svggen</artifactId>
+        <version>${batik.version}</version>
+        <exclusions>
+          <!-- Only image codecs and color profiles need it. -->
+          <exclusion><groupId>org.apache.xmlgraphics</groupId><artifactId>xmlgraphics-commons</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
@@ -273,7 +287,6 @@
           <parameters>true</parameters>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
-            <arg>${braid.warnings}</arg>
             <!-- Compile string concatenation to plain bytecode. The default generates classes at run time, which slows down startup. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -334,8 +347,7 @@
       <id>integration</id>
       <properties>
         <braid.test.excludedTags>!(${braid.test.integration}) | release | scripted</braid.test.excludedTags>
-        <!-- Cluster tests spend much of their time waiting for elections and timeouts. -->
-        <forkCount>3</forkCount>
+        <forkCount>${braid.test.integrationForks}</forkCount>
       </properties>
     </profile>
     <profile>
@@ -374,6 +386,8 @@
     <!-- Error Prone and the format check. They take longer than the unit tests, so CI adds them with -Pchecks. -->
     <profile>
       <id>checks</id>
+      <!-- Only this profile fails on warnings, because each JDK adds some. -Dmaven.compiler.failOnWarning=false prints them all. -->
+      <properties><maven.compiler.failOnWarning>true</maven.compiler.failOnWarning></properties>
       <build>
         <plugins>
           <plugin>
@@ -384,6 +398,9 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xep:DefaultLocale:WARN</arg>
+                <arg>-Xep:DefaultCharset:WARN</arg>
+                <arg>-Xep:StringCaseLocaleUsage:WARN</arg>
                 <arg>-XepDisableWarningsInGeneratedCode</arg>
                 <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
               </compilerArgs>
@@ -518,6 +535,13 @@
                 <goals><goal>cmp</goal></goals>
                 <configuration>
                   <oldVersion><file><path>${project.basedir}/src/api/0.3.0.jar</path></file></oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>api-0.4.0</id>
+                <goals><goal>cmp</goal></goals>
+                <configuration>
+                  <oldVersion><file><path>${project.basedir}/src/api/0.4.0.jar</path></file></oldVersion>
                 </configuration>
               </execution>
             </executions>

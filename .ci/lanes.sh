@@ -22,9 +22,16 @@ run() {
   "${@:2}" > "$log" 2>&1 || result=FAILED
   step "$result in $((SECONDS - started)) s: $1" >> "$log"
   flock "$lanes_dir/output.lock" cat "$log"
+  printf 'step   %7d s  %s\n' $((SECONDS - started)) "$1" >> "$lanes_dir/times"
   [ "$result" = passed ] || echo "$1" >> "$lanes_dir/failed"
   rm "$log"
   [ ! -e "$lanes_dir/failed" ] || exit 1
+}
+
+# Prints the times of the slow test classes, of each module's tests and of each step.
+print_times() {
+  "$(dirname "${BASH_SOURCE[0]}")/times.sh" 5
+  cat "$lanes_dir/times"
 }
 
 # Runs each function as a lane: lanes FUNCTION ...

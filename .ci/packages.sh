@@ -17,7 +17,7 @@ jdk() {
 prepare_machine() {
   local tool missing=() sudo=
   command -v micromamba > /dev/null || { echo "micromamba is missing; install it, because it provides the test servers" >&2; exit 1; }
-  for tool in mvn:maven curl kcat shellcheck node:nodejs npm chromium chromedriver:chromium-driver "$@"; do
+  for tool in mvn:maven curl kcat shellcheck gofmt:golang-go node:nodejs npm chromium chromedriver:chromium-driver "$@"; do
     command -v "${tool%:*}" > /dev/null || missing+=("${tool#*:}")
   done
   jdk 17 > /dev/null || missing+=(openjdk-17-jdk-headless)

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>braid-client-tests</artifactId>
   <name>Braid :: client-tests</name>
@@ -42,6 +42,7 @@
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
+        <dependency><groupId>io.braid</groupId><artifactId>braid-broker</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>braid-command-line</artifactId>
   <name>Braid :: command line</name>
@@ -13,6 +13,7 @@
   <properties>
     <!-- Every test of this module is an integration test, unless it has another tag. -->
     <braid.test.integration>!smoke</braid.test.integration>
+    <braid.test.integrationForks>3</braid.test.integrationForks>
   </properties>
 
   <dependencies>

@@ -4,10 +4,14 @@
   <parent>
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>braid-controller-quorum</artifactId>
   <name>Braid :: controller-quorum</name>
+
+  <properties>
+    <braid.test.integrationForks>6</braid.test.integrationForks>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.braid</groupId><artifactId>braid-protocol</artifactId></dependency>

@@ -8,7 +8,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 braid=${BRAID:-$root/bin/braid}
 default=(fleet silent-braid silent-kafka groups views queues routing validation archive-reads archive-upload archive-size
   archive-restore mirror embedded)
-slow=(replicas topics idle-topics stability peers large-clusters) # These run only if named.
+slow=(replicas topics idle-topics stability peers keys large-clusters) # These run only if named.
 die() { echo "features: $*" >&2; exit 2; }
 
 out=braid-features tiny='' steps=()
@@ -77,7 +77,11 @@ measure() {
     archive-restore) tool archive restore '' '--topics 2000 --records 2' ;;
     mirror) tool mirror --kafka-home "$kafka" --compression lz4 --reps 1 '' '--gb 0.3' ;;
     embedded) sized "$root/perf/embedded/run.sh" 5 1 ;;
-    peers) sized "$root/perf/peers/run.sh" --record-bytes 100 --limit 150 '--counts 1000,500000' '--counts 200' ;;
+    peers) sized "$root/perf/peers/run.sh" entities '' "--counts 200 --rounds 1 --idle 0 $short" ;;
+    keys)
+      sized "$root/perf/peers/run.sh" overhead keys cold '' "--counts 200 --rounds 1 --idle 0 $short" &&
+        sized "$root/perf/peers/run.sh" replicas lz4 topics --rounds 1 '' "--counts 200 --idle 0 $short"
+      ;;
     large-clusters) BRAID_HEAP=5g sized "$braid" simulate scale --no-series \
       '' '--brokers 20 --shards 200 --topics 100 --partitions 10000 --clients 10' ;;
   esac
@@ -105,8 +109,8 @@ mkdir -p "$out"
 first=$(head -n 1 "$out/conditions.txt")
 [ "$first" = "$identity" ] || die "$out has results for '$first', but this is '$identity'; choose another --out"
 
-kafka=$("$root/perf/compare.sh" --fetch-mirror-maker)
-BRAID_CDS=now "$braid" version > /dev/null # Otherwise a node would create its class data archive during a measurement.
+[[ ${steps[*]} =~ ^((peers|keys) ?)+$ ]] || kafka=$("$root/perf/compare.sh" --fetch-mirror-maker)
+BRAID_CDS=now "$braid" version > /dev/null # Measure with the class data archive.
 status=0
 for step in "${steps[@]}"; do
   [ ! -f "$out/$step.txt" ] || continue

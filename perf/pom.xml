@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>braid-perf</artifactId>
   <name>Braid :: perf</name>
@@ -21,6 +21,7 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
+    <dependency><groupId>org.apache.xmlgraphics</groupId><artifactId>batik-svggen</artifactId></dependency>
     <!-- Provides the native library that the tools load into a node. -->
     <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

@@ -6,7 +6,7 @@
 # PREVIOUS selects another commit since 0.2.0, and MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-previous=${PREVIOUS:-f25ecf0} # 0.3.0
+previous=${PREVIOUS:-80776dd} # 0.4.0
 die() { echo "regression: $*" >&2; exit 2; }
 
 commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") ||
@@ -29,5 +29,5 @@ if [ "${1:-}" = --fetch ]; then
   echo "$release/bin/braid"
   exit
 fi
-export BRAID_CDS=off # Otherwise a node would create its class data archive during the measurement.
+export BRAID_CDS=off # Otherwise a node of an old release would create its class data archive during the measurement.
 exec "$root/bin/braid" perf regression --release "$release/bin/braid" "$@"

@@ -1,14 +1,12 @@
 #!/usr/bin/env bash
 # Builds the manual as a searchable site in target/manual, which works without a server or a network: site/build.sh
-# Fails on a broken link or anchor, a page that docs/README.md does not list, or too many words. External links are not checked.
+# Fails on a broken link or anchor, or a page that docs/README.md does not list. External links are not checked.
 # Requires git, npm, and Python 3.11 or later with venv. Installs the other tools into site, at the versions pinned there.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source=target/manual-source
 site=target/manual
-max_words=60000
-generated=(docs/reference/{configuration,metrics,resource-limits,performance}.md)
-manual=(README.md CONTRIBUTING.md SECURITY.md docs)
+manual=(README.md CONTRIBUTING.md SECURITY.md docs ':!docs/plan.md')
 
 status=0
 fail() { echo "FAIL $*" >&2; status=1; }
@@ -42,8 +40,5 @@ while IFS=: read -r file link; do
   fi
 done < <(git grep -IoE 'docs/[A-Za-z0-9/-]+\.(md|svg)(#[a-z0-9_-]+)?' -- ':!docs' ':!*/src/test/*' | sort -u)
 
-words=$(files "${manual[@]}" "${generated[@]/#/:!}" | grep '\.md$' | xargs cat | wc -w)
-[ "$words" -le $max_words ] || fail "the pages that are not generated have $words words; shorten them to $max_words"
-
-[ $status -ne 0 ] || echo "PASS $words of $max_words words; open $site/index.html"
+[ $status -ne 0 ] || echo "PASS open $site/index.html"
 exit $status

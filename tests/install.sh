@@ -19,7 +19,7 @@ fi
 name=$(basename "$archive" .tar.gz)
 [ "$(tar -tzf "$archive" | cut -d/ -f1 | sort -u)" = "$name" ] || fail "$archive contains files outside $name"
 
-mkdir -p "$work/opt" "$work/etc" "$work/data" "$work/cache" "$work/bin"
+mkdir -p "$work/opt" "$work/etc" "$work/data" "$work/bin"
 chmod 755 "$work"
 tar -xzf "$archive" -C "$work/opt"
 ln -s "$name" "$work/opt/braid"
@@ -42,6 +42,10 @@ check_libraries() {
   done
   grep -q ':preact:' "$1/THIRD-PARTY.txt" || fail "THIRD-PARTY.txt omits Preact"
   if grep -i 'unknown license' "$1/THIRD-PARTY.txt"; then fail "a library has no known license"; fi
+  # A line starts with the library's licenses, each in parentheses.
+  if grep -E '^ *(\([^()]*(GPL|GNU)[^()]*\) )+[^(]' "$1/THIRD-PARTY.txt"; then
+    fail "a library is available only under a GNU license"
+  fi
 }
 check_libraries "$home"
 if find "$home/lib" | grep /braid-simulation-; then fail "the server archive contains the simulator"; fi
@@ -67,7 +71,7 @@ END
 as=()
 if [ "$(id -u)" = 0 ] && command -v setpriv > /dev/null; then
   as=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
-  chown nobody "$work/data" "$work/cache"
+  chown nobody "$work/data"
 fi
 # A fake systemd-notify that records its arguments.
 mkdir "$work/systemd"
@@ -76,7 +80,7 @@ chmod +x "$work/systemd/systemd-notify"
 
 start() {
   rm -f "$work/data/notified"
-  (cd "$work/data" && PATH=$work/systemd:$PATH NOTIFY_SOCKET=@none BRAID_CDS_DIR=$work/cache BRAID_HEAP=${BRAID_HEAP:-256m} \
+  (cd "$work/data" && PATH=$work/systemd:$PATH NOTIFY_SOCKET=@none BRAID_HEAP=${BRAID_HEAP:-256m} \
     exec ${as[@]+"${as[@]}"} "$home/bin/braid" start --config "$work/etc/node.properties") > "$work/out" 2>&1 &
   pid=$!
   for _ in $(seq 1800); do

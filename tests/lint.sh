@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Lints the shell, Python and JavaScript files, and type-checks the web console.
-#   tests/lint.sh [shellcheck] [ruff] [eslint] [tsc]     runs all four by default
-# Requires git, shellcheck, npm, and python3 with venv. Installs the other tools into tests/lint, at the versions pinned there.
+# Lints the shell, Python, Go and JavaScript files, and type-checks the web console.
+#   tests/lint.sh [shellcheck] [ruff] [gofmt] [eslint] [tsc] [govet]     runs all but govet by default
+# Requires git, shellcheck, Go, npm, and python3 with venv. Installs the other tools into tests/lint, at the versions pinned there.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 lint=tests/lint
@@ -27,13 +27,15 @@ run() {
   case $1 in
     shellcheck) files '*.sh' bin/braid .ci/run deploy/docker/ready deploy/docker/entrypoint | xargs -0 shellcheck --external-sources --source-path=SCRIPTDIR ;;
     ruff) install_python_tools && files '*.py' | xargs -0 $lint/.venv/bin/ruff check --quiet --no-cache --config $lint/ruff.toml ;;
+    gofmt) files '*.go' | xargs -0 gofmt -d | awk '{ print } END { exit NR > 0 }' ;;
+    govet) go vet -C perf/peers ;; # It compiles the clients, so only the release check runs it.
     eslint) install_node_tools && files '*.js' | xargs -0 $lint/node_modules/.bin/eslint --config $lint/eslint.config.js --max-warnings 0 ;;
     tsc) install_node_tools && $lint/node_modules/.bin/tsc --project $lint/tsconfig.json ;;
-    *) echo "unknown tool $1; use shellcheck, ruff, eslint or tsc" >&2; exit 2 ;;
+    *) echo "unknown tool $1; use shellcheck, ruff, gofmt, govet, eslint or tsc" >&2; exit 2 ;;
   esac
 }
 
-[ $# -gt 0 ] || set -- shellcheck ruff eslint tsc
+[ $# -gt 0 ] || set -- shellcheck ruff gofmt eslint tsc
 status=0
 for tool in "$@"; do
   if run "$tool"; then

@@ -159,3 +159,15 @@ echo "ok: perf compare --list"
 tool compare --kafka-home /nowhere --brokers braid --tiny --heap "$BRAID_HEAP" --client-heap 512m --out "$work/compare" \
   --only tls-produce-128k > "$work/lines" 2>&1 || { cat "$work/lines" >&2; echo "FAIL perf compare" >&2; exit 1; }
 echo "ok: perf compare over TLS"
+
+case $only in
+  "  " | *" peers "*)
+    "$here/lint.sh" govet
+    go test -C "$here/../perf/peers"
+    "$here/../perf/peers/run.sh" entities overhead keys replicas lz4 cold topics --counts 200 --rounds 1 --warm-up 0 --seconds 0 --idle 0 \
+      > "$work/lines" 2> "$work/errors" || { tail -n 40 "$work/errors" >&2; echo "FAIL perf peers" >&2; exit 1; }
+    "$here/../perf/peers/run.sh" --report "$work/lines" > "$work/tables"
+    [ "$(grep -c ' | Ratio |' "$work/tables")" -eq 8 ] || { cat "$work/tables" >&2; echo "FAIL perf peers --report" >&2; exit 1; }
+    echo "ok: perf peers"
+    ;;
+esac

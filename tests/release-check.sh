@@ -67,9 +67,14 @@ with_fast_starts() {
   "$@"
 }
 
-# Only files, off-heap memory and the class data archive depend on the Java version.
+# Runs the README's commands in a new clone. Of the other tests, only those of files, off-heap memory and the class data archive
+# depend on the Java version.
 on_jdk_25() {
   home=$(jdk_25)
+  clone=$(mktemp -d "${TMPDIR:-/tmp}/braid-release.XXXXXX")
+  trap 'rm -rf "$clone"' EXIT
+  git clone -q . "$clone"
+  (cd "$clone" && export JAVA_HOME=$home && bin/braid version && mvn -B verify)
   named_tests SharedLogTest,LargeEntriesTest,TruncationTest,RewritingTest,ReadPathTest,RetentionOnDiskTest,PagesAheadTest \
     -pl log-storage -am "-Djvm=$home/bin/java"
   JAVA_HOME=$home tests/archive.sh

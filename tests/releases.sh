@@ -10,10 +10,11 @@ root=$(cd "$here/.." && pwd)
 first=83ae5b0 # 0.1.0
 second=81cadcc # 0.2.0
 third=f25ecf0 # 0.3.0
+fourth=80776dd # 0.4.0
 fail() { echo "FAIL releases: $*" >&2; exit 1; }
 
 # shellcheck disable=SC2086  # PREVIOUS is a list of commits
-[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third}
+[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third $fourth}
 if [ $# -gt 1 ]; then
   for previous in "$@"; do "$here/releases.sh" "$previous"; done
   exit

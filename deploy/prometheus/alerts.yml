@@ -183,7 +183,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} lost the unsynced tail of a log in a power failure; it restores the tail from the other replicas.'
+          summary: '{{ $labels.instance }} lost the unsynced tail of a log in a power failure or with its volume; it restores the tail from the other replicas.'
           runbook: docs/guides/troubleshoot.md#braidunsyncedtaillost
 
       - alert: BraidDiskSlow
@@ -260,6 +260,15 @@ groups:
           summary: '{{ $labels.instance }} found a corrupt state file and reopened its shard.'
           runbook: docs/guides/troubleshoot.md#braidstaterebuilt
 
+      - alert: BraidKeyIndexFails
+        expr: braid_key_index_failing{job="braid"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot build or write the key index of {{ $value }} shards.'
+          runbook: docs/guides/troubleshoot.md#braidkeyindexfails
+
       - alert: BraidCoordinatorMemoryLow
         expr: braid_coordinator_state_bytes{job="braid"} / braid_coordinator_budget_bytes{job="braid"} > 0.7
         for: 10m
@@ -295,6 +304,15 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors in use.'
           runbook: docs/guides/troubleshoot.md#braidfilesrunout
+
+      - alert: BraidCertificateExpires
+        expr: min by (instance, setting) (braid_certificate_remaining_seconds) < 21 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A certificate in {{ $labels.setting }} on {{ $labels.instance }} has {{ $value | humanizeDuration }} left.'
+          runbook: docs/guides/troubleshoot.md#braidcertificateexpires
 
   - name: braid-mirroring
     rules:

@@ -2,7 +2,7 @@
 """Runs every command and program of Getting started in an unpacked archive: getting_started.py DIRECTORY
 
 Only the ports differ from the page: they start at FIRST_PORT (default 10900), so that a developer's own node is not affected.
-Requires a JDK, kcat, and confluent-kafka for PYTHON (default /usr/bin/python3).
+Requires a JDK, curl, kcat, and confluent-kafka for PYTHON (default /usr/bin/python3).
 """
 import contextlib
 import os
@@ -18,7 +18,7 @@ PORTS = {9092: FIRST_PORT, 9644: FIRST_PORT + 1} | {19000 + offset: FIRST_PORT +
 TIMEOUT_SECONDS = 300
 # Each result must appear in the output of a step that matches its pattern.
 RESULTS = {"consume greetings": "hello", "consume all-devices": "21.3", "kcat .* -C": "hello from kcat", "Example.java": "greetings-",
-           "example.py": "hello", "groups describe": "greetings"}
+           "consume parcels": "packed\ndelivered", "curl .*/keys/17": '"value":"delivered"', "example.py": "hello", "groups describe": "greetings"}
 JAVA = """import java.util.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.serialization.*;

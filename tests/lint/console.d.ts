@@ -239,7 +239,13 @@ declare namespace Api {
     internal?: boolean;
     records?: number;
     bytes?: number;
+    keyIndex?: KeyIndex;
     settings: Setting[];
+  }
+
+  interface KeyIndex {
+    state: 'ready' | 'building' | 'unknown';
+    percent?: number;
   }
 
   /** A topic, which has a name, or a branch of the topic tree, which has a prefix. */

@@ -241,3 +241,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: a has missed at least two restore points., runbook: docs/guides/troubleshoot.md#braidbackupoverdue}
+
+  - name: a certificate fires one alert for all listeners until it is renewed
+    interval: 1m
+    input_series:
+      - {series: 'braid_certificate_remaining_seconds{instance="a", listener="SSL", setting="ssl.keystore.location"}', values: '86400x10 7776000x10'}
+      - {series: 'braid_certificate_remaining_seconds{instance="a", listener="ADMIN", setting="ssl.keystore.location"}', values: '86400x10 7776000x10'}
+      - {series: 'braid_certificate_remaining_seconds{instance="a", listener="raft", setting="raft.tls.certificate.file"}', values: '2592000x20'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: BraidCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, setting: ssl.keystore.location}
+            exp_annotations: {summary: A certificate in ssl.keystore.location on a has 1d 0h 0m 0s left., runbook: docs/guides/troubleshoot.md#braidcertificateexpires}
+      - {eval_time: 15m, alertname: BraidCertificateExpires, exp_alerts: []}

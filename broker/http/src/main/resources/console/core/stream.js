@@ -11,10 +11,10 @@ const MAX_BACKOFF_MS = 4000;
 const FLUSH_MS = 150;
 
 /**
- * Starts with the latest `count` records, or resumes at `position`.
+ * Starts with the latest `count` records, or resumes at `position`. With `whole`, it starts with all matching records if they fit in one page.
  * @param {string} topic
  * @param {Ui.Params} query
- * @param {{ count: number, position?: string }} start
+ * @param {{ count: number, whole: boolean, position?: string }} start
  * @param {object} callbacks
  * @param {(records: Api.TopicRecord[]) => void} callbacks.onRecords receives a few batches per second at most, oldest record first
  * @param {(page: Api.RecordPage) => void} callbacks.onStart receives the response with the latest records, before `onRecords` does
@@ -23,7 +23,7 @@ const FLUSH_MS = 150;
  * @param {(failure: Failure) => void} callbacks.onFailure receives an error that is not retriable
  * @returns {() => string | undefined} a function that stops the stream and returns its position
  */
-export function streamRecords(topic, query, { count, position }, { onStart, onRecords, onWarnings, onState, onFailure }) {
+export function streamRecords(topic, query, { count, whole, position }, { onStart, onRecords, onWarnings, onState, onFailure }) {
   /** @param {Ui.Params} extra */
   const recordsUrl = (extra) => url(['topics', topic, 'records'], { ...query, ...extra });
   const controller = new AbortController();
@@ -62,8 +62,10 @@ export function streamRecords(topic, query, { count, position }, { onStart, onRe
 
   const loadLatest = async () => {
     try {
+      /** @type {Api.RecordPage | undefined} */
+      const all = whole ? await get(recordsUrl({ from: 'earliest', limit: count }), controller.signal) : undefined;
       /** @type {Api.RecordPage} */
-      const page = await get(recordsUrl({ from: `last:${count}` }), controller.signal);
+      const page = all?.end ? all : await get(recordsUrl({ from: `last:${count}` }), controller.signal);
       position = page.cursor;
       onStart(page);
       onRecords(page.records);

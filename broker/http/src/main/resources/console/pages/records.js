@@ -67,7 +67,7 @@ export const Records = component((/** @type {{ topic: Api.Topic, query: Ui.Query
     RecordFilter({ key: JSON.stringify(state), topic, query: state }),
     state.from
       ? RecordPage({ topic, query: state, hrefOf })
-      : Tail({ key: `tail ${JSON.stringify(state)}`, topic, query: { ...toApiParams(state), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
+      : Tail({ key: `tail ${JSON.stringify(state)} ${Boolean(state.key) && topic.keyIndex?.state === 'ready'}`, topic, query: { ...toApiParams(state), from: '' }, filtered: isFiltered(state), hrefOf, emptyState: NoRecords(topic) }),
     record && RecordDialog({ topic: topic.name, position: record, keyAs: state.keyAs, onClose: () => close(link(parts, state)) }),
   ];
 });

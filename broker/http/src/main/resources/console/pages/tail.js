@@ -19,14 +19,15 @@ const STATES = { loading: 'Loading', open: 'Streaming', waiting: 'Reconnecting',
 /**
  * States which of the existing records a filter has searched.
  * @param {Api.RecordPage} page
+ * @param {boolean} indexed whether the search may have skipped the records of other keys
  */
-function SearchExtent({ start, end, scannedRecords, next, warnings }) {
+function SearchExtent({ start, end, scannedRecords, next, warnings }, indexed) {
   const searched = plural(scannedRecords, 'record');
   if (start && warnings) {
     return p({ class: 'hint' }, `Searched ${searched}, and searching new ones.`);
   }
   if (start) {
-    return p({ class: 'hint' }, end ? `Searched all records (${count(scannedRecords)}), and searching new ones.` : `Searched the first ${searched}, and searching the rest.`);
+    return p({ class: 'hint' }, end ? `Searched all records${indexed ? '' : ` (${count(scannedRecords)})`}, and searching new ones.` : `Searched the first ${searched}, and searching the rest.`);
   }
   const isScan = Object.keys(next).length === 0;
   const extent = isScan ? 'records of all partitions' : `${count(INITIAL_FILTERED_RECORDS)} of each partition`;
@@ -47,12 +48,13 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
   const [paused, setPaused] = useState(false);
   const position = useRef(/** @type {string | undefined} */ (undefined));
   const initialRecords = filtered ? INITIAL_FILTERED_RECORDS : INITIAL_RECORDS;
+  const indexed = topic.keyIndex?.state === 'ready' && Boolean(query.key) && !String(query.key).endsWith('*');
   useEffect(() => {
     if (paused) {
       setState('paused');
       return undefined;
     }
-    const start = { count: initialRecords, position: position.current };
+    const start = { count: initialRecords, whole: indexed, position: position.current };
     const stop = streamRecords(topic.name, query, start, {
       onStart: (page) => {
         setInitial(page);
@@ -82,12 +84,12 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
       span({ class: 'seen' }, seen > records.length ? `latest ${records.length} ${filtered ? `of ${count(seen)} matches` : 'records'}` : plural(seen, 'record')),
       button({ type: 'button', 'data-key': 'f', 'aria-pressed': paused, onClick: () => setPaused(!paused) }, paused ? 'Resume' : 'Pause'),
     ),
-    filtered && initial && SearchExtent(initial),
+    filtered && initial && SearchExtent(initial, indexed),
     ScanWarnings(warnings),
     !filtered && idle && !empty && initial?.start === false && p({ class: 'hint' }, 'There are no recent records. ', a({ href: relink({ from: 'earliest' }) }, 'Read from the earliest record')),
     empty && emptyState,
     idle && !empty && p({ class: 'hint' }, filtered ? 'None of these records match the filter. New matches will appear here.' : 'New records will appear here.'),
     records.length > 0 && RecordTable({ records, hrefOf, topic }),
-    records.length > 0 && p({ class: 'pager' }, DownloadLink(topic.name, { ...query, from: `last:${initialRecords}` }, 'the latest records')),
+    records.length > 0 && p({ class: 'pager' }, DownloadLink(topic.name, indexed && initial?.start ? { ...query, from: 'earliest', limit: initialRecords } : { ...query, from: `last:${initialRecords}` }, 'the latest records')),
   ];
 });

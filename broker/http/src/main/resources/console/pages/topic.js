@@ -62,6 +62,9 @@ function Retention({ settings }) {
   return [policy.includes('compact') && fact('Cleanup policy', policy), policy.includes('delete') && fact('Retention', `${limits.join(' or ') || 'Unlimited'}${valueOf('retention.bytes') === '-1' ? '' : ' per partition'}`)];
 }
 
+/** @param {Api.KeyIndex} index */
+const keyIndexText = ({ state, percent }) => ({ ready: 'Ready', building: `Building, ${percent}%`, unknown: 'Unknown' })[state];
+
 /** @type {(topic: Api.Topic, schemas: ReturnType<typeof useTopicSchemas>) => Ui.Node} */
 const Facts = (topic, schemas) =>
   p(
@@ -73,6 +76,7 @@ const Facts = (topic, schemas) =>
     topic.records !== undefined && fact('Records', count(topic.records)),
     topic.bytes !== undefined && fact('Size', bytes(topic.bytes)),
     topic.view === undefined && Retention(topic),
+    topic.keyIndex && fact('Key index', keyIndexText(topic.keyIndex)),
     SchemaFact('Key schema', schemas.key),
     SchemaFact('Value schema', schemas.value),
   );

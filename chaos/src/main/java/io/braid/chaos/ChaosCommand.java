@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -209,8 +210,11 @@ public final class ChaosCommand extends PerfCommand {
         if (scenarios.besideKafka != null) {
             RunPlan second = plan.on(nodes, Optional.of(scenarios.besideKafka), kafkaData);
             CheckReport kafka = scenario(new RollingRun(second, Optional.empty(), this::progress));
-            progress("longest partition pause: %d ms (Apache Kafka: %d ms)"
-                    .formatted(report.longestPauseOfAllMs(), kafka.longestPauseOfAllMs()));
+            progress(String.format(
+                    Locale.ROOT,
+                    "longest partition pause: %d ms (Apache Kafka: %d ms)",
+                    report.longestPauseOfAllMs(),
+                    kafka.longestPauseOfAllMs()));
         }
         return finish(plan, first.history(), good);
     }

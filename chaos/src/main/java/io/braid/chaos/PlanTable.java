@@ -5,6 +5,7 @@ import io.braid.chaos.plan.Plan;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -79,6 +80,6 @@ final class PlanTable {
     }
 
     private static String seconds(long ms) {
-        return String.format("%.1f s", ms / 1000.0);
+        return String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
     }
 }

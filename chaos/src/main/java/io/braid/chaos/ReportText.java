@@ -5,6 +5,7 @@ import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.fault.Fault;
 import io.braid.protocol.json.Json;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -29,7 +30,7 @@ final class ReportText {
                     text,
                     "feature mix: %s",
                     report.mix().entrySet().stream()
-                            .map(count -> String.format("%,d %s", count.getValue(), count.getKey()))
+                            .map(count -> String.format(Locale.ROOT, "%,d %s", count.getValue(), count.getKey()))
                             .collect(Collectors.joining(", ")));
         }
         if (!faults.isEmpty()) {
@@ -91,6 +92,6 @@ final class ReportText {
 
     @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency.
     private static void line(StringBuilder text, String format, Object... arguments) {
-        text.append(String.format(format, arguments)).append('\n');
+        text.append(String.format(Locale.ROOT, format, arguments)).append('\n');
     }
 }

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -78,6 +79,10 @@ public final class ClusterClient implements AutoCloseable {
     private final EventLoop eventLoop;
     private final RoutingState state = new RoutingState();
     private final BrokerLinks links;
+
+    /** The links for reads by key, whose responses must not wait behind those of fetches. */
+    private final BrokerLinks keyLinks;
+
     private final MetadataFollower follower;
     private final RouteLookups lookups;
     private final Random random = new Random();
@@ -92,6 +97,7 @@ public final class ClusterClient implements AutoCloseable {
         this.ownsLoops = config.eventLoops().isEmpty();
         this.loops = config.eventLoops().orElseGet(EventLoops::shared);
         this.links = new BrokerLinks(config, loops, random, new LinkEvents());
+        this.keyLinks = new BrokerLinks(links, new KeyLinkEvents());
         this.eventLoop = links.eventLoop();
         this.lookups = new RouteLookups(this, state, random);
         this.follower =
@@ -340,6 +346,25 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
+     * Returns the link for reads by key to a broker, or empty while it connects. Returns the link to another broker if
+     * that one is unreachable: a gateway forwards the request, and any other broker names the current leaders.
+     */
+    Optional<BrokerLink> keyLink(int brokerId, long nowNs) {
+        Map<Integer, BrokerNode> brokers = state.table().brokers();
+        BrokerNode wanted = brokers.get(brokerId);
+        if (closed || brokers.isEmpty()) {
+            return Optional.empty();
+        }
+        if (wanted != null && !keyLinks.paused(wanted, nowNs)) {
+            return Optional.of(keyLinks.to(wanted, nowNs)).filter(BrokerLink::ready);
+        }
+        return keyLinks.ready(brokers.values()).or(() -> {
+            brokers.values().forEach(node -> keyLinks.to(node, nowNs));
+            return Optional.empty();
+        });
+    }
+
+    /**
      * Creates a dedicated link, for requests that must not delay other requests or be delayed by them. The caller must
      * connect and close it. It stays open even if the broker leaves the routing table.
      */
@@ -392,6 +417,7 @@ public final class ClusterClient implements AutoCloseable {
             follower.close();
             lookups.close();
             links.close();
+            keyLinks.close();
             IllegalStateException cause = new IllegalStateException("the client is closed");
             state.failAll(cause);
             List.copyOf(pending).forEach(result -> result.completeExceptionally(cause));
@@ -407,6 +433,7 @@ public final class ClusterClient implements AutoCloseable {
         @Override
         public void onRouting(RoutingTable table) {
             links.keepOnly(table.brokers().keySet());
+            keyLinks.keepOnly(table.brokers().keySet());
             lookups.onRouting(table);
         }
 
@@ -433,6 +460,16 @@ public final class ClusterClient implements AutoCloseable {
 
         @Override
         public void onDown(BrokerLink link, Throwable cause) {}
+    }
+
+    private final class KeyLinkEvents implements BrokerLink.Listener {
+        @Override
+        public void onReady(BrokerLink link) {}
+
+        @Override
+        public void onDown(BrokerLink link, Throwable cause) {
+            follower.refresh();
+        }
     }
 
     private final class LinkEvents implements BrokerLink.Listener {

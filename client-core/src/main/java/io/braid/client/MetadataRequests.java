@@ -1,6 +1,7 @@
 package io.braid.client;
 
 import io.braid.client.network.BrokerLink;
+import io.braid.protocol.keys.KeyPlacementTag;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.OptionalInt;
@@ -26,6 +27,9 @@ final class MetadataRequests {
         topics.forEach(name -> request.topics().add(new MetadataRequestTopic().setName(name)));
         if (version >= FIRST_VERSION_WITH_AUTO_CREATION) {
             request.setAllowAutoTopicCreation(autoCreate);
+        }
+        if (version >= KeyPlacementTag.FIRST_VERSION) {
+            KeyPlacementTag.request(request);
         }
         return link.send(ApiKeys.METADATA.id, version, request, timeout).thenApply(MetadataResponseData.class::cast);
     }

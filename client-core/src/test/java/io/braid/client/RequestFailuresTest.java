@@ -8,6 +8,7 @@ import io.braid.client.network.EventLoops;
 import io.braid.client.network.SaslLogin;
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.RequestContext;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
@@ -81,6 +83,17 @@ class RequestFailuresTest {
                 .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .withMessageContainingAll("GroupAuthorizationException", "group=workers");
+    }
+
+    @Test
+    void readByKeyNamesTheReleaseThatItNeeds() {
+        client = ClusterClient.open(config().build());
+
+        assertThat(KeyReads.read(client, KeyQuery.latest("orders", List.of(new byte[0])), TIMEOUT))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withCauseInstanceOf(UnsupportedVersionException.class)
+                .withMessageContaining("need Braid 0.5.0");
     }
 
     @Test

@@ -11,16 +11,29 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.braid.client.ClientConfig;
+import io.braid.client.annotation.Internal;
 import io.braid.client.consumer.PartitionSet;
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyPlacementTag;
 import java.util.Set;
 
 /** Checks the dependencies of the client modules, and that their cores use no threads, sockets or clocks. */
-@AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.braid", importOptions = ClientArchitectureTest.WithoutTests.class)
 class ClientArchitectureTest {
+    /** Unlike ArchUnit's option, this also excludes the test jars of other modules. */
+    static final class WithoutTests implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+        }
+    }
+
     private static final String PRODUCER = "io.braid.client.producer..";
     private static final String CONSUMER = "io.braid.client.consumer..";
     private static final String CLIENT = "io.braid.client..";
@@ -100,6 +113,17 @@ class ClientArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(SERVER);
 
+    /** Name lookups block. ProtocolClient runs them outside the event loop, and ListenerCheck has its own thread. */
+    @ArchTest
+    static final ArchRule clientsDoNotLookUpNames = noClasses()
+            .that()
+            .resideInAPackage(CLIENT)
+            .and()
+            .haveNameNotMatching(".*[.]ListenerCheck([$].*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("java.net.(InetAddress|InetSocketAddress|Socket)|io.netty.bootstrap.*");
+
     /** A mirror link is a client of its source, and logs in with the TLS and SASL code of client-core. */
     @ArchTest
     static final ArchRule serverDoesNotDependOnTheClients = noClasses()
@@ -152,16 +176,20 @@ class ClientArchitectureTest {
             .and()
             .doNotHaveSimpleName("package-info") // it carries @Internal
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.braid.client.routing..",
-                    "io.braid.protocol.trie..", // a pure map
-                    "io.braid.protocol.watch..",
-                    "java.lang..",
-                    "java.util",
-                    "java.util.function",
-                    "java.util.stream",
-                    "org.apache.kafka.common..");
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "io.braid.client.routing..",
+                            "io.braid.protocol.trie..", // a pure map
+                            "io.braid.protocol.watch..",
+                            "java.lang..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.stream",
+                            "org.apache.kafka.common..")
+                    .or(JavaClass.Predicates.belongToAnyOf(
+                            KeyPlacement.class,
+                            KeyPartitioner.class,
+                            KeyPlacementTag.class,
+                            Internal.class))); // pure values
 
     @ArchTest
     static final ArchRule producerCoresUseNoThreadSocketOrClock = noClasses()

@@ -14,11 +14,14 @@ import io.braid.client.producer.Serializer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.junit.jupiter.api.AfterAll;
@@ -142,6 +145,29 @@ class ConditionalAppendTest {
                     .isEqualTo(2);
         }
         assertThat(values("lost", 3)).containsExactly("a", "b", "d");
+    }
+
+    @Test
+    void appendToAKeyWithLostResponseSucceedsAndIsWrittenOnce() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
+            NewTopic topic = new NewTopic("keyed", 1, (short) 1).configs(Map.of("key.index", "true"));
+            admin.createTopics(List.of(topic)).all().get();
+        }
+        try (Producer<String, String> producer = producer(server.address(2))) {
+            String version = producer.sendIfAbsent(new ProducerRecord<>("keyed", "k", "a"))
+                    .get()
+                    .version();
+            proxy.loseNext(2);
+
+            version = producer.sendIfVersionIs(version, new ProducerRecord<>("keyed", "k", "b"))
+                    .get()
+                    .version();
+
+            assertThat(proxy.left()).isZero();
+            producer.sendIfVersionIs(version, new ProducerRecord<>("keyed", "k", "c"))
+                    .get();
+        }
+        assertThat(values("keyed", 3)).containsExactly("a", "b", "c");
     }
 
     @Test

@@ -502,6 +502,22 @@ class ConsoleTest {
     }
 
     @Test
+    void keyFilterOfAnIndexedTopicFindsOldRecordsAndShowsTheKeyAsText() throws Exception {
+        String key = "<img src=x>/..";
+        send("POST", "topics", "{'name': 'entities', 'settings': {'key.index': 'true'}}");
+        write("entities", key, "created");
+        write("entities", "other", IntStream.range(0, 1100).mapToObj(i -> "hay").toArray(String[]::new));
+
+        browser.go("topics/entities?key=" + URLEncoder.encode(key, UTF_8));
+
+        browser.awaitText("Ready");
+        browser.awaitText("Searched all records, and searching new ones");
+        browser.awaitText(key);
+        write("entities", key, "paid");
+        awaitRows("0:1101", "0:0");
+    }
+
+    @Test
     void searchAndLiveViewCoverEveryPartitionOfAWideTopic() throws Exception {
         send("POST", "topics", "{'name': 'fleet', 'partitions': 1000}");
         List<String> records = IntStream.range(0, 300)

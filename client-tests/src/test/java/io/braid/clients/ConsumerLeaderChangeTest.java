@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
@@ -46,7 +48,7 @@ class ConsumerLeaderChangeTest {
 
     @Test
     void leaderChangesCauseNoLossDuplicationReorderingOrErrors() throws Exception {
-        try (BraidCluster cluster = BraidCluster.start(directory)) {
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(directory, 3)) {
             RoundTrips.createTopic(cluster.bootstrap(), "moving", PARTITIONS, Map.of());
             PartitionSet all = PartitionSet.range("moving", Uuid.ZERO_UUID, 0, PARTITIONS);
             List<Throwable> failures = new ArrayList<>();
@@ -89,7 +91,7 @@ class ConsumerLeaderChangeTest {
         }
     }
 
-    private static ConsumerBuilder<String, String> builder(BraidCluster cluster) {
+    private static ConsumerBuilder<String, String> builder(TestCluster<TestNode> cluster) {
         return Consumer.builder(cluster.bootstrap(), Deserializer.string(), Deserializer.string())
                 .offsetReset(OffsetReset.earliest());
     }
@@ -104,7 +106,7 @@ class ConsumerLeaderChangeTest {
         }
     }
 
-    private void produceWhileANodeIsAway(BraidCluster cluster) throws Exception {
+    private void produceWhileANodeIsAway(TestCluster<TestNode> cluster) throws Exception {
         AtomicBoolean enough = new AtomicBoolean();
         try (Producer<String, String> producer = Producer.builder(
                         cluster.bootstrap(), Serializer.string(), Serializer.string())
@@ -129,11 +131,11 @@ class ConsumerLeaderChangeTest {
             awaitMore();
             cluster.stop(1);
             awaitMore();
-            cluster.run(1);
+            cluster.start(1);
             awaitMore();
             cluster.stop(2);
             awaitMore();
-            cluster.run(2);
+            cluster.start(2);
             enough.set(true);
             sender.join();
             producer.flush();

@@ -6,14 +6,19 @@ import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.HandlerOptions;
+import io.braid.client.consumer.HistoryOptions;
+import io.braid.client.consumer.KeyHistory;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.producer.AppendConflictException;
 import io.braid.client.producer.CompressionCodec;
+import io.braid.client.producer.KeyAppendResult;
+import io.braid.client.producer.KeyConflictException;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
 import io.braid.client.producer.Serializer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +31,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -72,6 +79,37 @@ class DocumentedExamplesTest {
         }
         // end
         return outcome;
+    }
+
+    private static void openAndClose(Producer<String, String> producer)
+            throws ExecutionException, InterruptedException {
+        // begin
+        KeyAppendResult created = producer.sendIfAbsent(new ProducerRecord<>("accounts", "ada", "opened"))
+                .get();
+        try {
+            producer.sendIfVersionIs(created.version(), new ProducerRecord<>("accounts", "ada", "closed"))
+                    .get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof KeyConflictException)) {
+                throw e;
+            }
+            System.out.println("another writer was first; read the key and decide again");
+        }
+        // end
+    }
+
+    private static List<ConsumerRecord<String, String>> history(Consumer<String, String> consumer) {
+        List<ConsumerRecord<String, String>> events = new ArrayList<>();
+        // begin
+        byte[] key = "ada".getBytes(StandardCharsets.UTF_8);
+        KeyHistory<String, String> page = consumer.history("accounts", key, HistoryOptions.forward());
+        events.addAll(page.records());
+        while (page.more()) {
+            page = consumer.history("accounts", key, HistoryOptions.forward().from(page.position()));
+            events.addAll(page.records());
+        }
+        // end
+        return events;
     }
 
     private static List<String> poll(String bootstrap) {
@@ -139,6 +177,16 @@ class DocumentedExamplesTest {
                     .build()) {
                 assertThat(ship(producer, 0)).isEqualTo("shipped");
                 assertThat(ship(producer, 0)).isEqualTo("read on from 0 to 1 and decide again");
+                try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
+                    NewTopic accounts = new NewTopic("accounts", 1, (short) 1).configs(Map.of("key.index", "true"));
+                    admin.createTopics(List.of(accounts)).all().get();
+                }
+                openAndClose(producer);
+            }
+            try (Consumer<String, String> consumer = Consumer.builder(
+                            server.bootstrap(), Deserializer.string(), Deserializer.string())
+                    .build()) {
+                assertThat(history(consumer)).extracting(ConsumerRecord::value).containsExactly("opened", "closed");
             }
             Queue<String> handled = new ConcurrentLinkedQueue<>();
             handle(server.bootstrap(), handled);
@@ -170,7 +218,7 @@ class DocumentedExamplesTest {
             }
             inside |= line.equals("        // begin");
         }
-        assertThat(examples).isEqualTo(6);
+        assertThat(examples).isEqualTo(8);
     }
 
     private static String words(String text) {

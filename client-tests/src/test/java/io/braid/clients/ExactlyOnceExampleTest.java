@@ -2,6 +2,7 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.NodeProcess;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.producer.CompressionCodec;
@@ -49,7 +50,9 @@ class ExactlyOnceExampleTest extends ConsumerFixture {
     }
 
     private Process application() throws IOException {
-        Process started = ChildJvm.start("128m", ExactlyOnceExample.class, List.of(bootstrap(), "1"));
+        Process started = NodeProcess.java(List.of("-Xmx128m"), ExactlyOnceExample.class, List.of(bootstrap(), "1"))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         applications.add(started);
         return started;
     }

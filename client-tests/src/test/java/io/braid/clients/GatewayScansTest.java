@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.RebalanceListener;
@@ -32,7 +34,7 @@ class GatewayScansTest extends ConsumerFixture {
     @TempDir
     Path data;
 
-    private BraidCluster cluster;
+    private TestCluster<TestNode> cluster;
 
     /** Returns the gateway that keeps running. */
     @Override
@@ -42,7 +44,8 @@ class GatewayScansTest extends ConsumerFixture {
 
     @Test
     void wideTopicAndPatternAreScannedAcrossALeaderChange() throws Exception {
-        try (BraidCluster started = BraidCluster.start(data, Map.of("listener.name.plaintext.gateway", "true"))) {
+        try (TestCluster<TestNode> started =
+                TestCluster.inThisJvm(data, 3, "listener.name.plaintext.gateway", "true")) {
             cluster = started;
             createTopics();
             MeterRegistry wideMeters = new SimpleMeterRegistry();

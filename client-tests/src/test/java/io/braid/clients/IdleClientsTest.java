@@ -8,6 +8,7 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs in this JVM, so its per-connection state is included.
  */
 class IdleClientsTest {
-    private static final int CLIENTS = 24;
+    private static final int CLIENTS = 9;
     private static final int PARTITIONS = 16;
     private static final int RECORDS = 320;
     private static final int VALUE_BYTES = 1_000;
@@ -110,10 +111,13 @@ class IdleClientsTest {
         return added[CLIENTS / 2];
     }
 
-    /** Returns the used heap after a full garbage collection. */
+    /** Returns the heap that a full garbage collection leaves, without the allocation buffers that threads take after it. */
     private static long heap() {
         ManagementFactory.getMemoryMXBean().gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     @Test

@@ -42,8 +42,8 @@ final class KafkaServer implements AutoCloseable {
     }
 
     /**
-     * @param settings lines that override or extend the default server.properties; {@code %1$d} is the client port
-     *     and {@code %2$d} the controller port
+     * @param settings lines that override or extend the default server.properties; {@code %1$s} is the client port
+     *     and {@code %2$s} the controller port
      */
     static KafkaServer start(Path directory, String... settings) throws Exception {
         Path lib = lib();
@@ -55,9 +55,9 @@ final class KafkaServer implements AutoCloseable {
                 """
                 process.roles=broker,controller
                 node.id=1
-                controller.quorum.voters=1@127.0.0.1:%2$d
-                listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
-                advertised.listeners=PLAINTEXT://127.0.0.1:%1$d
+                controller.quorum.voters=1@127.0.0.1:%2$s
+                listeners=PLAINTEXT://127.0.0.1:%1$s,CONTROLLER://127.0.0.1:%2$s
+                advertised.listeners=PLAINTEXT://127.0.0.1:%1$s
                 controller.listener.names=CONTROLLER
                 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
                 log.dirs=%3$s

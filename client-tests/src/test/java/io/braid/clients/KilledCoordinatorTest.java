@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.NodeProcess;
+import io.braid.broker.node.TestCluster;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
@@ -26,11 +28,11 @@ class KilledCoordinatorTest extends ConsumerFixture {
     @TempDir
     Path directory;
 
-    private BraidProcesses nodes;
+    private TestCluster<NodeProcess> nodes;
 
     @BeforeEach
     void start() throws Exception {
-        nodes = BraidProcesses.start(directory);
+        nodes = TestCluster.processes(directory, 3);
     }
 
     @AfterEach
@@ -55,7 +57,7 @@ class KilledCoordinatorTest extends ConsumerFixture {
             producer.begin();
             send(producer, 0, 600);
             int coordinator = coordinator();
-            nodes.kill(coordinator);
+            nodes.take(coordinator).kill();
             send(producer, 600, 1200);
             producer.commit();
             producer.begin();

@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
@@ -27,7 +29,7 @@ class LeaderChangeTest {
 
     @Test
     void leaderChangesCauseNoLossDuplicationReorderingOrErrors() throws Exception {
-        try (BraidCluster cluster = BraidCluster.start(directory)) {
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(directory, 3)) {
             RoundTrips.createTopic(cluster.bootstrap(), "moving", PARTITIONS, Map.of());
             AtomicInteger sent = new AtomicInteger();
             List<CompletableFuture<RecordMetadata>> outcomes = new ArrayList<>();
@@ -51,7 +53,7 @@ class LeaderChangeTest {
                     awaitMore(sent);
                     cluster.stop(node);
                     awaitMore(sent);
-                    cluster.run(node);
+                    cluster.start(node);
                 }
                 awaitMore(sent);
                 stop.set(true);

@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
@@ -53,7 +55,7 @@ class ScanModelTest {
     @TempDir
     static Path directory;
 
-    private static BraidCluster cluster;
+    private static TestCluster<TestNode> cluster;
     private static Admin admin;
 
     private final ScanModel model = new ScanModel(PARTITIONS);
@@ -70,19 +72,19 @@ class ScanModelTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = BraidCluster.start(
+        cluster = TestCluster.inThisJvm(
                 directory,
-                Map.of(
-                        "shards.per.pool",
-                        "3",
-                        "group.consumer.heartbeat.interval.ms",
-                        "50",
-                        "group.consumer.assignment.interval.ms",
-                        "0",
-                        "log.cleaner.backoff.ms",
-                        "200",
-                        "log.rewrite.interval.ms",
-                        "500"));
+                3,
+                "shards.per.pool",
+                "3",
+                "group.consumer.heartbeat.interval.ms",
+                "50",
+                "group.consumer.assignment.interval.ms",
+                "0",
+                "log.cleaner.backoff.ms",
+                "200",
+                "log.rewrite.interval.ms",
+                "500");
         admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
@@ -128,7 +130,7 @@ class ScanModelTest {
                     cluster.stop(1 + seed % 3);
                 }
                 if (i == STEPS * 3 / 4) {
-                    cluster.run(1 + seed % 3);
+                    cluster.start(1 + seed % 3);
                 }
                 step();
             }

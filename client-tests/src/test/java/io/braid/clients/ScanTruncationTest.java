@@ -2,6 +2,8 @@ package io.braid.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
@@ -32,7 +34,7 @@ class ScanTruncationTest {
 
     @Test
     void scansReturnToThePointOfDivergence(@TempDir Path directory) throws Exception {
-        try (BraidCluster cluster = BraidCluster.start(directory, Map.of("shards.per.pool", "3"));
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(directory, 3, "shards.per.pool", "3");
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             admin.createTopics(List.of(
                             new NewTopic(TOPIC, Map.of(0, List.of(1, 2))).configs(Map.of("min.insync.replicas", "1"))))
@@ -47,7 +49,7 @@ class ScanTruncationTest {
                 cluster.stop(2);
                 deliver(cluster, "lost");
                 cluster.stop(1);
-                cluster.run(2);
+                cluster.start(2);
                 Awaitility.await()
                         .atMost(Duration.ofMinutes(2))
                         .ignoreExceptions()
@@ -73,7 +75,7 @@ class ScanTruncationTest {
         }
     }
 
-    private Consumer<String, String> member(BraidCluster cluster, boolean commits) {
+    private Consumer<String, String> member(TestCluster<TestNode> cluster, boolean commits) {
         var consumer = Consumer.builder(cluster.bootstrap(), Deserializer.string(), Deserializer.string())
                 .group("group-" + read.size())
                 .offsetReset(OffsetReset.earliest())
@@ -85,7 +87,7 @@ class ScanTruncationTest {
         return consumer;
     }
 
-    private void deliver(BraidCluster cluster, String value) {
+    private void deliver(TestCluster<TestNode> cluster, String value) {
         try (var producer = Producer.builder(cluster.bootstrap(), Serializer.string(), Serializer.string())
                 .build()) {
             producer.send(new ProducerRecord<>(TOPIC, 0, "key", value)).join();

@@ -54,8 +54,8 @@ class SecurityTest {
         server = KafkaServer.start(
                 directory,
                 "offsets.topic.num.partitions=1",
-                "listeners=SECURE://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d",
-                "advertised.listeners=SECURE://127.0.0.1:%1$d",
+                "listeners=SECURE://127.0.0.1:%1$s,CONTROLLER://127.0.0.1:%2$s",
+                "advertised.listeners=SECURE://127.0.0.1:%1$s",
                 "listener.security.protocol.map=CONTROLLER:PLAINTEXT,SECURE:SASL_SSL",
                 "inter.broker.listener.name=SECURE",
                 "sasl.mechanism.inter.broker.protocol=PLAIN",

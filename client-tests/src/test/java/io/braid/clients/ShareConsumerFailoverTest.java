@@ -4,6 +4,8 @@ import static io.braid.clients.TestQueue.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +28,7 @@ class ShareConsumerFailoverTest {
 
     @Test
     void consumerContinuesWhileEveryLeaderAndCoordinatorRestarts() throws Exception {
-        try (BraidCluster cluster = BraidCluster.start(directory);
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(directory, 3);
                 TestQueue queue = new TestQueue(cluster.bootstrap(), new NewTopic("jobs", 6, (short) 3))) {
             Semaphore permits = new Semaphore(0);
             queue.start(4, delivery -> {
@@ -44,7 +46,7 @@ class ShareConsumerFailoverTest {
                 await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(unhandled).isEmpty());
                 queue.awaitFinished();
-                cluster.run(node);
+                cluster.start(node);
                 await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(

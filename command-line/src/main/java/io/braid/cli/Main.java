@@ -3,7 +3,9 @@ package io.braid.cli;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.BraidNodeLauncher;
+import io.braid.cli.node.ResidentMemory;
 import java.io.IOException;
+import java.util.Locale;
 
 /** The entry point of the {@code braid} command. */
 public final class Main {
@@ -12,6 +14,9 @@ public final class Main {
 
     /** Runs one command line and exits with its exit code. */
     public static void main(String[] arguments) {
+        // Some libraries use the default locale for file names. jffi, for example, finds no native code with Arabic
+        // digits.
+        Locale.setDefault(Locale.US);
         boolean client = arguments.length > 0 && !arguments[0].equals("start");
         if (client && System.getProperty("braid.log.kafka") == null) {
             // The command reports client errors itself, in one line.
@@ -25,6 +30,9 @@ public final class Main {
         } catch (IOException e) {
             Console.ofProcess().error(e.getMessage());
             System.exit(ExitCode.USAGE);
+        }
+        if (arguments.length > 0 && !client) {
+            ResidentMemory.follow();
         }
         System.exit(BraidCommand.run(Console.ofProcess(), new BraidNodeLauncher(), arguments));
     }

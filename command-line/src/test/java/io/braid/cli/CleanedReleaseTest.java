@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -63,7 +64,7 @@ class CleanedReleaseTest {
                     .all()
                     .get();
             for (int i = 50; i < 1050; i++) {
-                byte[] value = String.format("%04d-%04d x", 60, i).getBytes(StandardCharsets.UTF_8);
+                byte[] value = String.format(Locale.ROOT, "%04d-%04d x", 60, i).getBytes(StandardCharsets.UTF_8);
                 var unused = producer.send(new ProducerRecord<>("events", 60, null, value));
             }
         }
@@ -75,7 +76,7 @@ class CleanedReleaseTest {
             for (long next = 45; next < 1050; ) {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     assertThat(r.offset()).isEqualTo(next++);
-                    assertThat(text(r.value())).startsWith(String.format("%04d-%04d x", 60, r.offset()));
+                    assertThat(text(r.value())).startsWith(String.format(Locale.ROOT, "%04d-%04d x", 60, r.offset()));
                 }
             }
         }
@@ -111,7 +112,8 @@ class CleanedReleaseTest {
             while (next.values().stream().anyMatch(offset -> offset < 50)) {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     assertThat(r.offset()).isEqualTo(next.get(r.partition()));
-                    assertThat(text(r.value())).startsWith(String.format("%04d-%04d x", r.partition(), r.offset()));
+                    assertThat(text(r.value()))
+                            .startsWith(String.format(Locale.ROOT, "%04d-%04d x", r.partition(), r.offset()));
                     next.put(r.partition(), r.offset() + 1);
                 }
             }

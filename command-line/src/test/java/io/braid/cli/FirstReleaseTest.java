@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -132,7 +133,7 @@ class FirstReleaseTest {
                 for (ConsumerRecord<byte[], byte[]> r : consumer.poll(Duration.ofSeconds(1))) {
                     if (r.key() == null) {
                         assertThat(new String(r.value(), StandardCharsets.UTF_8))
-                                .startsWith(String.format("%06d x", large++))
+                                .startsWith(String.format(Locale.ROOT, "%06d x", large++))
                                 .hasSize(1_007);
                     } else {
                         numbers.add(Integer.valueOf(new String(r.value(), StandardCharsets.UTF_8)));

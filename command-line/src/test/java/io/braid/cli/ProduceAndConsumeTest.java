@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import io.braid.broker.schema.MockRegistry;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -101,6 +102,44 @@ class ProduceAndConsumeTest {
         Run run = run("", "consume " + arguments);
         assertThat(run.code()).as(run.err()).isZero();
         return run.out().lines().sorted().toList();
+    }
+
+    @Test
+    void keyIsReadWithAndWithoutAnIndex() {
+        for (String topic : List.of("by-scan", "by-index")) {
+            run("", "topics create " + topic + " --partitions 3");
+            run("a:1\nb:2\na:3\nab:4\na:5\n", "produce " + topic + " --key-separator : --header h=x");
+        }
+        run("", "topics alter by-index --config key.index=true");
+        Waits.await("the index is ready")
+                .until(() -> run("", "topics describe by-index --json").out().contains("\"state\":\"ready\""));
+
+        for (String topic : List.of("by-scan", "by-index")) {
+            assertThat(consume(topic + " --key a --from-beginning -e -f %k=%v,%h\\n"))
+                    .containsExactly("a=1,h=x", "a=3,h=x", "a=5,h=x");
+            assertThat(consume(topic + " --key-base64 YQ== --from-time 1h --max 2"))
+                    .containsExactly("1", "3");
+            assertThat(consume(topic + " --key a --until-time 1h")).isEmpty();
+            assertThat(consume(topic + " --key a -e")).isEmpty();
+        }
+        assertThat(consume("by-index --key a --offset -2 -e")).containsExactly("3", "5");
+        assertThat(consume("by-index --key a --offset -9 -e")).containsExactly("1", "3", "5");
+        assertThat(run("", "consume by-scan --key a --offset -2 -e").err()).contains("key.index=true");
+        assertThat(run("", "consume by-index --key a --group g").err())
+                .contains("--key cannot be combined with --group");
+        assertThat(run("", "consume by-index --key-base64 ?").err()).contains("--key-base64 ? is not base64");
+
+        TestConsole console = new TestConsole();
+        String[] follow =
+                ("consume by-index --key b --from-beginning --max 3 --bootstrap " + node.bootstrap()).split(" ");
+        var following =
+                CompletableFuture.supplyAsync(() -> BraidCommand.run(console.console(), config -> null, follow));
+        run("a:6\nb:7\n", "produce by-index --key-separator :");
+        Waits.await("the new record is printed").until(() -> console.out().equals("2\n7\n"));
+        run("", "topics alter by-index --config key.index=false");
+        run("a:8\nb:9\n", "produce by-index --key-separator :");
+        assertThat(following.join()).as(console.err()).isZero();
+        assertThat(console.out()).isEqualTo("2\n7\n9\n");
     }
 
     @Test
@@ -421,7 +460,7 @@ class ProduceAndConsumeTest {
 
     private static String dumpOfPartitions(int count) {
         return IntStream.range(0, count)
-                .mapToObj("{\"partition\":%d,\"value\":\"%<d\"}\n"::formatted)
+                .mapToObj("{\"partition\":%s,\"value\":\"%<s\"}\n"::formatted)
                 .collect(Collectors.joining());
     }
 

@@ -14,18 +14,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Follows each page of docs/tutorials against a live node. It saves each {@code java} block, runs
- * each {@code sh} block in bash, and compares each {@code text} block with the last standard output. Only the addresses,
- * the launcher and the class path differ from the page.
+ * Follows each page of docs/tutorials, and the README's first example, against a live node. It saves each {@code java}
+ * block, runs each {@code sh} block in bash, and compares each {@code text} block with the last standard output, where
+ * {@code ...} matches any text. It saves a {@code python} block if the sentence before it names a file, and otherwise
+ * runs it. Only the addresses, the launchers and the class path differ from the page.
  */
 class TutorialsTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern CLASS_NAME = Pattern.compile("public class (\\w+)");
+    private static final Pattern SCRIPT_NAME = Pattern.compile("`(\\w+\\.py)`:\\s*\\z");
+    // Debian installs confluent-kafka only for its own Python.
+    private static final String PYTHON = System.getenv().getOrDefault("PYTHON", "/usr/bin/python3");
     // Startup dominates these short JVMs.
     private static final String JAVA = "\"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
             + " -XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
@@ -54,10 +59,20 @@ class TutorialsTest {
     @ParameterizedTest
     @MethodSource("pages")
     void commandsPrintTheDocumentedOutput(Path page) throws Exception {
-        String text = Files.readString(page)
-                .replace("127.0.0.1:9092", node.bootstrap())
+        follow(Files.readString(page));
+    }
+
+    @Test
+    void readmeExamplePrintsTheDocumentedOutput() throws Exception {
+        String readme = Files.readString(Path.of("../README.md"));
+        follow(readme.substring(readme.indexOf("```"), readme.indexOf("\n## ")));
+    }
+
+    private void follow(String page) throws IOException, InterruptedException {
+        String text = page.replace("127.0.0.1:9092", node.bootstrap())
                 .replace("127.0.0.1:9644", node.adminAddress())
                 .replace("java -cp 'lib/*:broker/target/dist/lib/*'", JAVA)
+                .replace("python3 ", "\"$PYTHON\" ")
                 .replace("bin/braid", JAVA + " " + Main.class.getName());
         assertThat(text).contains("```text");
         assertThat(BLOCK.matcher(text).replaceAll(""))
@@ -70,9 +85,19 @@ class TutorialsTest {
             String content = block.group(2);
             switch (block.group(1)) {
                 case "java" -> save(content);
+                case "python" -> {
+                    Matcher name = SCRIPT_NAME.matcher(text).region(0, block.start());
+                    if (name.find()) {
+                        Files.writeString(directory.resolve(name.group(1)), content);
+                    } else {
+                        output = run("\"$PYTHON\" - << 'END'\n" + content + "END");
+                    }
+                }
                 case "sh" -> output = run(content);
-                case "text" -> assertThat(output.strip()).as("%s", page).isEqualTo(content.strip());
-                default -> throw new AssertionError("mark this block as java, sh or text: " + block.group());
+                case "text" ->
+                    assertThat(output.strip())
+                            .matches(Pattern.quote(content.strip()).replace("...", "\\E.*\\Q"));
+                default -> throw new AssertionError("mark this block as java, python, sh or text: " + block.group());
             }
         }
     }
@@ -95,6 +120,7 @@ class TutorialsTest {
         environment.keySet().retainAll(List.of("PATH"));
         environment.put("HOME", directory.toString());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("PYTHON", PYTHON);
         environment.put("CLASSPATH", System.getProperty("java.class.path"));
         environment.put("BRAID_BOOTSTRAP", node.bootstrap());
         Process shell = builder.start();

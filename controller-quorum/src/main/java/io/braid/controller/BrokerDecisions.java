@@ -46,12 +46,15 @@ final class BrokerDecisions {
         return new Decision(records, CommandResult.done(index));
     }
 
-    /** Returns whether the broker still has all that it wrote: it shut down cleanly, only its process died, or it was just restored. */
+    /**
+     * Returns whether the broker may stay in its ISRs: it shut down cleanly, it was just restored, or it verifies each
+     * log against the end that its previous process recorded, and withdraws a replica that has lost entries.
+     */
     private static boolean keptItsLog(Command.RegisterBroker now, BrokerImage old) {
         boolean sameDisks = now.directoryIds().containsAll(old.directoryIds());
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
-        boolean pageCacheSurvived = !now.bootId().isEmpty() && now.bootId().equals(old.bootId());
-        return sameDisks && (clean || pageCacheSurvived || RestoredMetadata.awaitsFirstStart(old));
+        boolean verifiesLogs = !now.bootId().isEmpty() && now.bootId().equals(old.bootId());
+        return sameDisks && (clean || verifiesLogs || RestoredMetadata.awaitsFirstStart(old));
     }
 
     static Decision unfence(Command.UnfenceBroker command, ClusterImage image) {

@@ -47,7 +47,8 @@ public sealed interface Command {
      * Registers a new incarnation of a broker. {@link CommandResult#value} is its broker epoch. The broker stays fenced
      * until {@link UnfenceBroker}. Registering the same incarnation again has no effect.
      *
-     * @param bootId the boot id of the machine, or "" if unknown
+     * @param bootId an id that a broker repeats only if it will detect every entry that its logs have lost since it
+     *     registered that id, or "". Releases up to 0.4.0 send the machine's boot id
      * @param cleanShutdownEpoch the broker epoch from the clean shutdown marker, or -1
      */
     record RegisterBroker(
@@ -453,11 +454,15 @@ public sealed interface Command {
 
         @Override
         public short sinceMetadataVersion() {
-            return MetadataVersion.ONLINE_RESTORES;
+            return restore.isReplacing() ? MetadataVersion.STAGED_RESTORES : MetadataVersion.ONLINE_RESTORES;
         }
     }
 
-    /** Deletes the replaced topics and creates a restore's topics, all or none, so that no client can take a name in between. */
+    /**
+     * Deletes topics and creates a restore's topics, all or none, so that no client can take a name in between.
+     *
+     * @param replaced the topics that the new ones replace, or staged topics that are no longer needed
+     */
     record CreateRestoredTopics(long restoreId, List<Uuid> replaced, CreateTopics create) implements Command {
         public CreateRestoredTopics {
             replaced = List.copyOf(replaced);

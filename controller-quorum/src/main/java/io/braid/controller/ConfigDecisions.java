@@ -49,11 +49,13 @@ final class ConfigDecisions {
             Map<String, String> after = new TreeMap<>(change.replaceAll() ? Map.of() : before);
             Optional<String> problem = applyAll(change.operations(), after)
                     .or(() -> checkAppended(change, after, image))
-                    .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)));
+                    .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)))
+                    .or(() -> topic.flatMap(changed -> PlacementEpochs.check(changed, after)));
             if (problem.isPresent()) {
                 items.add(failed(name, Errors.INVALID_CONFIG, problem.get()));
                 continue;
             }
+            topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
             Optional<Item> rejected = topic.flatMap(changed -> guard.apply(changed, after));
             if (rejected.isPresent()) {
                 items.add(rejected.get());

@@ -47,7 +47,8 @@ final class Decisions {
             return TopicDecisions.delete(delete, image);
         }
         if (command instanceof Command.CreatePartitions grow) {
-            return TopicDecisions.grow(grow, image, MirrorDecisions::rejectIfMirrored);
+            return TopicDecisions.grow(grow, image, topic -> MirrorDecisions.rejectIfMirrored(topic)
+                    .or(() -> PlacementEpochs.rejectGrowth(topic)));
         }
         if (command instanceof Command.AlterConfigs alter) {
             return ConfigDecisions.alter(

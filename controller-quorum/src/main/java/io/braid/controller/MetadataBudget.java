@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.Footprint;
+import io.braid.image.Restore;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -79,7 +80,7 @@ public final class MetadataBudget {
     private static long estimate(Command command) {
         if (command instanceof Command.CreateTopics create) {
             return create.topics().stream()
-                    .filter(topic -> !topic.internal())
+                    .filter(topic -> !topic.internal() || topic.name().startsWith(Restore.STAGED))
                     .mapToLong(topic -> Footprint.ofTopic(topic.name(), topic.configs())
                             + Footprint.ofShapes(1)
                             + Footprint.ofRelocations(topic.assignment().size()))

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.image.FeatureRange;
 import io.braid.image.TopicFile;
+import io.braid.protocol.keys.KeyCondition;
 import java.util.List;
 
 /** The levels of the {@code metadata.version} feature, which determine the formats that may be written. */
@@ -130,8 +131,20 @@ public final class MetadataVersion {
     /** From this level on, the metadata stores the schema registry. */
     public static final short SCHEMAS = 15;
 
+    /** From this level on, brokers enforce {@code key.partitioner} and the conditions of appends by key. */
+    public static final short KEY_PLACEMENT = KeyCondition.FIRST_LEVEL;
+
+    /** From this level on, a restore stages a topic's records before it deletes the topic that it replaces. */
+    public static final short STAGED_RESTORES = 16;
+
+    /** From this level on, a broker renews its claim on the object store by replacing the claim's object. */
+    public static final short CLAIM_RENEWALS = 16;
+
+    /** From this level on, topics can have a key index, whose files a snapshot copy includes. */
+    public static final short KEY_INDEX = 16;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = PATTERN_SLOTS;
+    public static final short LATEST = STAGED_RESTORES;
 
     private MetadataVersion() {}
 

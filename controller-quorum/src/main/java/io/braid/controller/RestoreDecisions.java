@@ -22,7 +22,8 @@ public final class RestoreDecisions {
         }
         boolean current = stored.filter(old -> old.isRunning()
                         && old.driver() == command.previousDriver()
-                        && old.phase().compareTo(next.phase()) <= 0)
+                        && old.phase().compareTo(next.phase()) <= 0
+                        && !(old.isReplacing() && next.phase().compareTo(Restore.Phase.DONE) > 0))
                 .isPresent();
         return current ? store(next) : stale();
     }
@@ -56,9 +57,41 @@ public final class RestoreDecisions {
     static Decision create(Command.CreateRestoredTopics command, ClusterImage image) {
         boolean current = image.restores()
                 .get(command.restoreId())
-                .filter(restore -> restore.phase() == Restore.Phase.CREATING)
+                .filter(restore -> fitsPhase(command, restore, image))
                 .isPresent();
         return current ? replace(command, image) : stale();
+    }
+
+    /** Rejects the late commands of a former driver. Release 0.4.0 replaced topics before it had their records. */
+    private static boolean fitsPhase(Command.CreateRestoredTopics command, Restore restore, ClusterImage image) {
+        List<NewTopic> created = command.create().topics();
+        return switch (restore.phase()) {
+            case CREATING -> command.replaced().isEmpty() || image.metadataVersion() < MetadataVersion.STAGED_RESTORES;
+            case SWAPPING ->
+                created.stream().allMatch(topic -> image.topic(restore.twinOf(topic.id()))
+                        .filter(TopicImage::isStaged)
+                        .isPresent());
+            case FILLING -> created.isEmpty();
+            case COPYING, DONE, CANCELING, CANCELED -> false;
+        };
+    }
+
+    /**
+     * Rejects the deletion of a staged topic whose records a new topic needs. Also protects the new topics during the swap,
+     * because a repeated swap would create them again with the same ids.
+     */
+    static Optional<CommandResult.Item> rejectIfNeeded(TopicImage topic, ClusterImage image) {
+        return image.restores().running().stream()
+                .filter(restore -> restore.isReplacing() && restore.created(topic))
+                .filter(restore -> restore.phase() == Restore.Phase.SWAPPING
+                        || (topic.isStaged() && image.hasTopic(restore.twinOf(topic.id()))))
+                .findFirst()
+                .map(restore -> CommandResult.Item.failed(
+                        topic.name(),
+                        topic.id(),
+                        Errors.POLICY_VIOLATION,
+                        "the restore " + restore.name() + " needs the topic " + topic.name()
+                                + "; wait for it to finish"));
     }
 
     /** Returns the result that the command would have if its restore were running. */
@@ -69,8 +102,8 @@ public final class RestoreDecisions {
     private static Decision replace(Command.CreateRestoredTopics command, ClusterImage image) {
         var deletion = new Command.DeleteTopics(
                 command.replaced().stream().map(Command.TopicRef::of).toList());
-        List<MetadataRecord> records =
-                new ArrayList<>(TopicDecisions.delete(deletion, image).records());
+        List<MetadataRecord> records = new ArrayList<>(TopicDecisions.delete(deletion, image, topic -> Optional.empty())
+                .records());
         Decision creation = new TopicCreation(command.create(), image.apply(image.version(), records)).decide();
         for (CommandResult.Item item : creation.result().items()) {
             if (!item.ok()) {

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.Set;
 
 /**
@@ -25,8 +26,14 @@ final class SettingLevels {
         if (key.equals(RetentionPause.TOPIC_KEY)) {
             return MetadataVersion.BACKUP_HOLDS;
         }
+        if (key.equals(KeyPartitioner.CONFIG)) {
+            return MetadataVersion.KEY_PLACEMENT;
+        }
         if (key.startsWith("key.schema.") || key.startsWith("value.schema.")) {
             return MetadataVersion.SCHEMAS;
+        }
+        if (key.equals("key.index")) {
+            return MetadataVersion.KEY_INDEX;
         }
         if (TIERING.contains(key) && Boolean.parseBoolean(value.trim())) {
             return MetadataVersion.ARCHIVE;

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.Placement;
@@ -168,8 +169,9 @@ final class TopicCreation {
         limits = limits.used(topic.name(), 1, topic.partitionCount());
         namesTaken.put(normal(topic.name()), topic.name());
         idsTaken.add(topic.id());
+        Configs configs = mirror == null ? topic.configs() : PlacementEpochs.ofCopy(topic.configs());
         TopicImage created = new TopicImage(
-                        topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, topic.configs())
+                        topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, configs)
                 .withMirror(mirror);
         int factor = pool.replicationFactor();
         if (!topic.assignment().isEmpty()) {

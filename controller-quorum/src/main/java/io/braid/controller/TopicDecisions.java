@@ -27,13 +27,21 @@ final class TopicDecisions {
     private TopicDecisions() {}
 
     static Decision delete(Command.DeleteTopics command, ClusterImage image) {
+        return delete(command, image, topic -> RestoreDecisions.rejectIfNeeded(topic, image));
+    }
+
+    static Decision delete(
+            Command.DeleteTopics command, ClusterImage image, Function<TopicImage, Optional<Item>> guard) {
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<Uuid> removed = new HashSet<>();
         for (Command.TopicRef ref : command.topics()) {
             boolean byName = !ref.name().isEmpty();
             Optional<TopicImage> topic = byName ? image.topic(ref.name()) : image.topic(ref.id());
-            if (topic.isEmpty()) {
+            Optional<Item> rejection = topic.flatMap(guard);
+            if (rejection.isPresent()) {
+                items.add(rejection.get());
+            } else if (topic.isEmpty()) {
                 items.add(Item.failed(
                         ref.name(),
                         ref.id(),

@@ -10,8 +10,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param epoch the broker epoch: the Raft index of its registration, which increases with every incarnation
  * @param incarnation identifies one run of the process
- * @param bootId the boot id of the machine, or empty if unknown. If the boot id and the directories are unchanged,
- *     earlier writes are still in the page cache
+ * @param bootId the id of its log witnesses, or empty. If this id and the directories are unchanged, the next
+ *     incarnation detects every lost entry
  * @param directoryIds the ids of its log directories
  * @param features the feature levels that it supports
  * @param fenced a fenced broker leads no shard, and stays in an ISR only as the last member

@@ -23,6 +23,7 @@ public final class EmptyPools {
         for (String name : List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME)) {
             image.topic(name).ifPresent(topic -> empty.removeAll(topic.poolIds()));
         }
+        image.topicShapes(Restore.STAGED).forEach(topic -> empty.removeAll(topic.poolIds()));
         return empty;
     }
 

@@ -1,6 +1,7 @@
 package io.braid.image;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The totals of a restore's latest attempt.
@@ -10,7 +11,7 @@ import java.util.List;
  * @param shards the shards of the restore point that hold the records
  * @param copiedBytes the size of the appended batches, without those that an earlier attempt appended
  * @param omissions the number of topics, partitions and groups that could not be restored
- * @param examples descriptions of the first omissions
+ * @param examples descriptions of the first omissions, or warnings if the restore has not started
  */
 public record RestoreProgress(
         int topics,
@@ -27,6 +28,25 @@ public record RestoreProgress(
     }
 
     public static RestoreProgress planned(int topics, int skippedTopics) {
-        return new RestoreProgress(topics, skippedTopics, 0, 0, 0, 0, 0, 0, List.of());
+        return planned(topics, skippedTopics, List.of());
+    }
+
+    public static RestoreProgress planned(int topics, int skippedTopics, List<String> warnings) {
+        return new RestoreProgress(topics, skippedTopics, 0, 0, 0, 0, 0, 0, warnings);
+    }
+
+    public RestoreProgress withOmission(String description) {
+        List<String> all =
+                Stream.concat(examples.stream(), Stream.of(description)).toList();
+        return new RestoreProgress(
+                topics,
+                skippedTopics,
+                shardsDone,
+                shards,
+                copiedBytes,
+                downloadedBytes,
+                groupOffsets,
+                omissions + 1,
+                all);
     }
 }

@@ -44,13 +44,19 @@ public final class Restores {
         return false;
     }
 
+    /** Returns whether a restore is filling the topic's partitions in a shard. */
+    public boolean blocksShard(TopicImage topic, int shardId) {
+        return !running.isEmpty() && running.stream().anyMatch(restore -> restore.coversShard(topic, shardId));
+    }
+
     /** Returns whether a restore has created a topic, and has not stored its groups' offsets yet. */
     public boolean awaitsOffsets(TopicImage topic) {
         return !running.isEmpty()
                 && running.stream()
-                        .anyMatch(restore -> restore.phase() == Restore.Phase.CREATING
-                                && restore.spec().groups()
-                                && restore.created(topic));
+                        .anyMatch(restore ->
+                                (restore.phase() == Restore.Phase.CREATING || restore.phase() == Restore.Phase.SWAPPING)
+                                        && restore.spec().groups()
+                                        && restore.created(topic));
     }
 
     Restores with(Restore changed) {

@@ -1,5 +1,7 @@
 package io.braid.image;
 
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacement;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,9 @@ import org.apache.kafka.common.internals.Topic;
 public final class TopicImage {
     /** The config that makes a topic a view, set at creation. Its value is the name prefix of the covered topics. */
     public static final String VIEW_OF = "view.of";
+
+    /** The config in which the controller stores {@link KeyPlacement#epoch}. Clients can neither see nor set it. */
+    public static final String PLACEMENT_EPOCH = "key.placement.epoch";
 
     private final long idMsb;
     private final long idLsb;
@@ -101,6 +106,15 @@ public final class TopicImage {
         return configs;
     }
 
+    /** Returns the rule that assigns keys to partitions. Cheap enough for every request. */
+    public KeyPlacement keyPlacement() {
+        String epoch = configs.get(PLACEMENT_EPOCH);
+        return new KeyPlacement(
+                KeyPartitioner.named(configs.get(KeyPartitioner.CONFIG)),
+                partitionCount,
+                epoch == null ? 0 : Integer.parseInt(epoch));
+    }
+
     /** Returns the origin of a topic that a link created. A promoted topic keeps it. */
     public Optional<TopicMirror> mirror() {
         return Optional.ofNullable(mirror);
@@ -139,6 +153,11 @@ public final class TopicImage {
     /** Returns whether this is {@code __share_group_state}, which has one partition in every shard. */
     public boolean isQueueState() {
         return internal && name.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+    }
+
+    /** Returns whether this internal topic holds the records that a restore will copy into a replaced topic. */
+    public boolean isStaged() {
+        return internal && name.startsWith(Restore.STAGED);
     }
 
     /** Returns this topic as a view, or empty if it stores records. */

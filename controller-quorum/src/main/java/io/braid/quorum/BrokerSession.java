@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -173,6 +174,19 @@ public final class BrokerSession implements AutoCloseable {
      */
     public boolean isAcknowledgedWithin(Duration time) {
         return heartbeats.isAcknowledgedSince(runtime.nowNs() - time.toNanos());
+    }
+
+    /**
+     * Returns whether a majority of controllers had no newer metadata than a version, according to their responses to
+     * heartbeats that were sent within the given time.
+     */
+    public boolean wasCurrentWithin(long version, long timeMs) {
+        return heartbeats.wasCurrentSince(runtime.nowNs() - timeMs * 1_000_000, version);
+    }
+
+    /** Returns the time at which the first certificate of each controller-only node expires, by its id or address. */
+    public Map<String, Long> certificateExpiryMs() {
+        return heartbeats.certificateExpiryMs();
     }
 
     /** Sets the state of the log directories, which the next heartbeats report. */

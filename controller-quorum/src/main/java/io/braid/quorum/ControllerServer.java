@@ -6,6 +6,7 @@ import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.network.ServerConfig;
+import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.VendorApis;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -34,6 +36,7 @@ public final class ControllerServer implements AutoCloseable {
     private final StartingController starting;
     private final KafkaApis kafka;
     private volatile ControllerService service;
+    private volatile LongSupplier certificateExpiryMs = () -> 0;
     private ProtocolServer server;
 
     private ControllerServer(StartingController starting, KafkaApis kafka) {
@@ -91,6 +94,10 @@ public final class ControllerServer implements AutoCloseable {
         service = responding;
     }
 
+    void reportCertificateExpiry(LongSupplier expiryMs) {
+        certificateExpiryMs = expiryMs;
+    }
+
     private void handle(RequestContext request) {
         if (request.apiKey() < ApiCatalog.FIRST_VENDOR_KEY) {
             kafka.handler().handle(request);
@@ -104,6 +111,8 @@ public final class ControllerServer implements AutoCloseable {
         serving.handle(request.body(), request.connection(), false).whenComplete((response, failure) -> {
             if (failure != null) {
                 request.close("the controller failed to handle the request: " + failure.getMessage());
+            } else if (response instanceof BrokerHeartbeatResponse heartbeat) {
+                request.reply(heartbeat.withCertificateExpiry(certificateExpiryMs.getAsLong()));
             } else {
                 request.reply(response);
             }

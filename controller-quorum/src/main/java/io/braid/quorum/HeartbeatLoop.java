@@ -7,6 +7,7 @@ import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -33,6 +34,9 @@ final class HeartbeatLoop implements AutoCloseable {
         void onResponse(ControllerChannel from, BrokerHeartbeatRequest request, BrokerHeartbeatResponse response);
     }
 
+    /** The metadata version that a controller had after a heartbeat was sent. */
+    private record Report(long sentNs, long version) {}
+
     private final NodeRuntime runtime;
     private final int brokerId;
     private final SessionConfig config;
@@ -41,7 +45,9 @@ final class HeartbeatLoop implements AutoCloseable {
     private final Listener listener;
     private final ScheduledThreadPoolExecutor thread;
     private final Map<ControllerChannel, Long> lastResponseNs = new ConcurrentHashMap<>();
+    private final Map<ControllerChannel, Report> reports = new ConcurrentHashMap<>();
     private final Map<ControllerChannel, Long> awaitedSinceNs = new ConcurrentHashMap<>();
+    private final Map<ControllerChannel, Long> certificateExpiryMs = new ConcurrentHashMap<>();
     private volatile DiskState disk = DiskState.HEALTHY;
     private volatile long brokerEpoch = -1;
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
@@ -92,12 +98,36 @@ final class HeartbeatLoop implements AutoCloseable {
         return 2 * heard > all.size();
     }
 
+    /** See {@link BrokerSession#wasCurrentWithin}. The time is a {@code runtime.nowNs()} value. */
+    boolean wasCurrentSince(long sinceNs, long version) {
+        List<ControllerChannel> all = controllers.get();
+        int agreeing = 0;
+        for (ControllerChannel controller : all) {
+            Report report = reports.get(controller);
+            if (report != null && report.sentNs - sinceNs >= 0 && report.version <= version) {
+                agreeing++;
+            }
+        }
+        return 2 * agreeing > all.size();
+    }
+
     /** Returns whether a controller in another process has left a heartbeat without a response for too long. */
     boolean isSilent(ControllerChannel controller) {
         Long sinceNs = awaitedSinceNs.get(controller);
         return sinceNs != null
                 && runtime.nowNs() - sinceNs >= SILENCE_NS
                 && !(controller instanceof LocalControllerChannel);
+    }
+
+    /** See {@link BrokerSession#certificateExpiryMs}. */
+    Map<String, Long> certificateExpiryMs() {
+        Map<String, Long> byName = new TreeMap<>();
+        certificateExpiryMs.forEach((controller, atMs) -> {
+            if (atMs > 0) {
+                byName.put(controller.nodeId() < 0 ? controller.target() : "" + controller.nodeId(), atMs);
+            }
+        });
+        return byName;
     }
 
     private void sendNow() {
@@ -118,6 +148,9 @@ final class HeartbeatLoop implements AutoCloseable {
                     .withDisk(disk);
             List<ControllerChannel> all = controllers.get();
             awaitedSinceNs.keySet().retainAll(all);
+            certificateExpiryMs.keySet().retainAll(all);
+            reports.keySet().retainAll(all);
+            long sentNs = runtime.nowNs();
             for (ControllerChannel controller : all) {
                 awaitedSinceNs.putIfAbsent(controller, runtime.nowNs());
                 controller.send(heartbeat, config.requestTimeout()).thenAccept(response -> {
@@ -126,6 +159,8 @@ final class HeartbeatLoop implements AutoCloseable {
                         // A controller that is still starting does not count toward the majority.
                         if (reply.error() != Errors.NOT_CONTROLLER) {
                             lastResponseNs.put(controller, runtime.nowNs());
+                            reports.put(controller, new Report(sentNs, reply.version()));
+                            certificateExpiryMs.put(controller, reply.certificateExpiryMs());
                         }
                         listener.onResponse(controller, heartbeat, reply);
                     }

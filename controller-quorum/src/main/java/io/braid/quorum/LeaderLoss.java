@@ -1,9 +1,12 @@
 package io.braid.quorum;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -93,12 +96,14 @@ final class LeaderLoss implements RaftInterceptor {
     static boolean isListening(Voter voter) {
         Socket socket = new Socket();
         try (socket) {
-            socket.connect(new InetSocketAddress(voter.host(), voter.port()), CONNECT_TIMEOUT_MS);
+            InetAddress address =
+                    NodeRuntime.SYSTEM.names().resolve(voter.host()).join().get(0);
+            socket.connect(new InetSocketAddress(address, voter.port()), CONNECT_TIMEOUT_MS);
             socket.setSoTimeout(READ_TIMEOUT_MS);
             return socket.getInputStream().read() >= 0;
         } catch (SocketTimeoutException e) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException | CompletionException e) {
             return false;
         }
     }

@@ -2,6 +2,7 @@ package io.braid.quorum;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.quorum.message.RecordBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,11 +18,10 @@ import java.util.Optional;
  */
 public final class MetadataFeed {
     private static final int MIN_RECORDS = 50_000;
-    private static final long MIN_BYTES =
-            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-    /** The limit for an image in files, whose size the heap does not bound. */
-    private static final long MAX_FILE_BYTES = Runtime.getRuntime().maxMemory() / 36;
+    private static final long MAX_BYTES = MemoryShare.METADATA_FEED.bytes();
+
+    private static final long MIN_BYTES = Math.min(16 << 20, MAX_BYTES);
 
     /** A large image raises the limits, so that a broker that has loaded its snapshot can still catch up. */
     private static final int TOPICS_PER_RECORD = 8;
@@ -73,8 +73,8 @@ public final class MetadataFeed {
         records += added.size();
         bytes += kept.getLast().encoded.length;
         int maxRecords = Math.max(MIN_RECORDS, after.topicCount() / TOPICS_PER_RECORD);
-        long forFiles = Math.min(MAX_FILE_BYTES, TopicStore.fileBytes(after) / FOOTPRINT_PER_BYTE);
-        long maxBytes = Math.max(MIN_BYTES, Math.max(forFiles, after.footprint() / FOOTPRINT_PER_BYTE));
+        long imageBytes = Math.max(TopicStore.fileBytes(after), after.footprint());
+        long maxBytes = Math.max(MIN_BYTES, Math.min(MAX_BYTES, imageBytes / FOOTPRINT_PER_BYTE));
         while ((records > maxRecords || bytes > maxBytes) && kept.size() > 1) {
             Kept oldest = kept.removeFirst();
             records -= oldest.records;

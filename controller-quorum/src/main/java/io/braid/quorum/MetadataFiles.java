@@ -1,10 +1,12 @@
 package io.braid.quorum;
 
 import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -61,7 +63,8 @@ final class MetadataFiles {
         new RatisInstallation(RaftDirectory.group(config.directory())).recover();
         Optional<RaftStateBackup> note = RaftStateBackup.read(config.directory());
         Path vote = current.resolve("raft-meta");
-        if (!isVoteIntact(vote) && note.isPresent()) {
+        finishVote(vote);
+        if (termOf(vote) < 0 && note.isPresent()) {
             restore(vote, note.get().voteFile());
         } else if (!Files.exists(vote)) {
             throw new IOException(vote + " is missing: restore it");
@@ -74,6 +77,20 @@ final class MetadataFiles {
             throw new IOException(
                     voters + " is corrupt: restore it, or remove it if the configured controllers are current");
         }
+        flushOpenSegment(current);
+    }
+
+    /**
+     * A killed process can leave entries that are only in the page cache. Ratis treats every entry that it reads at
+     * startup as flushed, and acknowledges it.
+     */
+    private static void flushOpenSegment(Path current) throws IOException {
+        for (Path file : DurableFiles.list(current)) {
+            if (file.getFileName().toString().startsWith("log_inprogress_")) {
+                DurableFiles.force(file);
+            }
+        }
+        DurableFiles.force(current);
     }
 
     private static void restore(Path file, byte[] content) throws IOException {
@@ -90,13 +107,29 @@ final class MetadataFiles {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static boolean isVoteIntact(Path vote) throws IOException {
+    /**
+     * Ratis fsyncs a new term and vote as a temporary file, but not its rename, and deletes that file at startup. A
+     * member that has lost its page cache would then vote twice in a term. Adopting a vote that was never sent is safe.
+     */
+    private static void finishVote(Path vote) throws IOException {
+        Path written = vote.resolveSibling(vote.getFileName() + ".tmp");
+        long term = termOf(vote);
+        if (term >= 0
+                && termOf(written) >= term
+                && Files.readString(written, StandardCharsets.ISO_8859_1).endsWith("\n")) {
+            DurableFiles.force(written);
+            Files.move(written, vote, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** Returns the term in a file with a term and a vote, or a negative number if it is missing or corrupt. */
+    private static long termOf(Path vote) throws IOException {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(vote)) {
             properties.load(in);
-            return Long.parseLong(properties.getProperty("term")) >= 0 && properties.getProperty("votedFor") != null;
+            return properties.getProperty("votedFor") == null ? -1 : Long.parseLong(properties.getProperty("term"));
         } catch (NoSuchFileException | IllegalArgumentException e) {
-            return false;
+            return -1;
         }
     }
 

@@ -93,12 +93,9 @@ public final class MetadataReplica {
         return rewriter.flushFailure();
     }
 
-    /** Returns whether the state has topic files that need no further merge, and the replica has not failed. */
-    boolean hasMergedTopicFiles() {
-        ClusterImage image = state.image();
-        return !failed.get()
-                && image.hasTopicFiles()
-                && TopicRewrite.merge(image).isEmpty();
+    /** Returns whether the state has no topic files that need a merge, and the replica has not failed. */
+    boolean isSettled() {
+        return !failed.get() && TopicRewrite.merge(state.image()).isEmpty();
     }
 
     /** Stops writing topic files. */

@@ -179,7 +179,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private void snapshotAfterBurst() {
         synchronized (applying) {
-            if (snapshots.hasBurstEnded() && replica.hasMergedTopicFiles()) {
+            if (snapshots.hasBurstEnded() && replica.isSettled()) {
                 snapshots.request(replica.state(), getLastAppliedTermIndex());
             }
         }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,6 +178,11 @@ public final class QuorumController implements AutoCloseable {
     /** Returns the listener's bound address. */
     public InetSocketAddress address() {
         return server.localAddress();
+    }
+
+    /** Reports the expiry of this node's certificates in heartbeat responses. The source must not block. */
+    public void reportCertificateExpiry(LongSupplier expiryMs) {
+        server.reportCertificateExpiry(expiryMs);
     }
 
     /** Returns the configured or discovered controllers; empty if this one runs alone. */

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,8 +43,7 @@ import org.apache.ratis.util.TimeDuration;
  */
 final class RaftSetup {
     /** Ratis keeps the open segment and its predecessor on the heap. A larger entry still fits into a segment. */
-    private static final SizeInBytes SEGMENT =
-            SizeInBytes.valueOf(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 256));
+    private static final SizeInBytes SEGMENT = SizeInBytes.valueOf(MemoryShare.RAFT_LOG.bytes() / 2);
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(RaftDirectory.GROUP_ID);
 
@@ -57,6 +57,8 @@ final class RaftSetup {
 
     /** The leader's backoff for a failing voter: ten quick retries, then a constant pause indefinitely. */
     private static final String APPEND_RETRIES = "1ms,10, 250ms,2000000000";
+
+    private static final long HANDSHAKE_TIMEOUT_S = 15;
 
     private static final Duration NEVER = Duration.ofDays(10_000);
 
@@ -135,7 +137,8 @@ final class RaftSetup {
         if (!interceptors.isEmpty()) {
             GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
                 interceptors.forEach(builder::intercept);
-                return builder;
+                // gRPC limits no connections, and by default keeps a silent one's descriptor for two minutes.
+                return builder.handshakeTimeout(HANDSHAKE_TIMEOUT_S, TimeUnit.SECONDS);
             });
         }
         if (config.tls().isPresent()) {

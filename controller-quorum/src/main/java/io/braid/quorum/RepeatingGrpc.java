@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -10,6 +11,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,10 @@ import org.slf4j.LoggerFactory;
  * class by name.
  */
 public final class RepeatingGrpc implements RpcType {
+    static {
+        NameResolverRegistry.getDefaultRegistry().register(new VoterNames(NodeRuntime.SYSTEM));
+    }
+
     @Override
     public String name() {
         return RepeatingGrpc.class.getName();

@@ -36,8 +36,11 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
 
     private static final int WORTH_AT_STOP_ENTRIES = 200;
     private static final long WORTH_AT_STOP_BYTES = 1 << 20;
-    /** Topic creations of this size are not left in the log, because their replay repeats lookups, flushes and merges. */
+    /** A quiet controller leaves no changes of this size in the log, because a restart after a crash would apply them again. */
     private static final long WORTH_AFTER_BURST_BYTES = 128 << 10;
+
+    /** Replaying an entry costs at least as much as this many bytes of a large command. */
+    private static final long ENTRY_COST_BYTES = 256;
 
     private static final long BURST_CHECK_MS = 5_000;
 
@@ -134,7 +137,8 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
     boolean hasBurstEnded() {
         boolean quiet = bytesSinceCheck < WORTH_AFTER_BURST_BYTES / 16;
         bytesSinceCheck = 0;
-        return quiet && idle && bytesSince >= Math.max(WORTH_AFTER_BURST_BYTES, newestBytes / 16) && !isDeferred();
+        long costBytes = Math.max(bytesSince, entriesSince * ENTRY_COST_BYTES);
+        return quiet && idle && costBytes >= Math.max(WORTH_AFTER_BURST_BYTES, newestBytes / 16) && !isDeferred();
     }
 
     /** Lowers the snapshot threshold before a shutdown, to speed up the next start. */

@@ -1,5 +1,6 @@
 package io.braid.quorum;
 
+import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,9 +72,21 @@ final class Succession {
                 .map(Survivor::id);
     }
 
-    /** Loads gRPC's client in the background, which a follower has not used. */
+    /** Loads gRPC's client in the background, which a follower has not used, and resolves the other voters for a later election. */
     static void warmUp(RaftServer server, RaftPeerId leader) {
-        NEW_THREAD.execute(() -> preVote(server, leader, QUERY));
+        NEW_THREAD.execute(() -> {
+            preVote(server, leader, QUERY);
+            try {
+                for (RaftPeer peer :
+                        server.getDivision(RaftSetup.GROUP).getRaftConf().getCurrentPeers()) {
+                    var unused = NodeRuntime.SYSTEM
+                            .names()
+                            .resolve(RaftSetup.voter(peer).host());
+                }
+            } catch (IOException e) {
+                LOG.debug("the Raft member has closed", e);
+            }
+        });
     }
 
     /** Queries the other followers, and returns whether this one should become the candidate. */

@@ -87,6 +87,12 @@ class CodecTest {
     private static final String RESTORE_HEX =
             "0000000000000007" + "016101016201030102" + "01700403" + "0102030405060708010178" + "0165";
 
+    private static Arguments restoreIn(Restore.Phase phase, String hex) {
+        return Arguments.of(
+                new MetadataRecord.RestoreChanged(RESTORE.with(phase, RESTORE.progress(), RESTORE.error())),
+                "1b00" + RESTORE_HEX.replace("01700403", "017004" + hex) + "00");
+    }
+
     private static final Relocation RELOCATION = new Relocation(
             1,
             new Location(2, 3),
@@ -136,6 +142,9 @@ class CodecTest {
                         "1800" + ID_HEX + "01" + RELOCATION_HEX + "0900"),
                 Arguments.of(new MetadataRecord.PoolRemoved(2), "19000200"),
                 Arguments.of(new MetadataRecord.RestoreChanged(RESTORE), "1b00" + RESTORE_HEX + "00"),
+                restoreIn(Restore.Phase.DONE, "02"),
+                restoreIn(Restore.Phase.SWAPPING, "05"),
+                restoreIn(Restore.Phase.FILLING, "06"),
                 Arguments.of(
                         new MetadataRecord.TopicCreated(
                                 new TopicImage(ID, "t", 2, false, topic.placements(), Configs.EMPTY)

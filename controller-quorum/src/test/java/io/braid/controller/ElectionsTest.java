@@ -7,10 +7,15 @@ import io.braid.controller.Command.ElectLeaders;
 import io.braid.controller.Command.Election;
 import io.braid.image.ShardImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In a cluster of three brokers, shard 0 has replicas 1, 2 and 3, and leader 1. */
 class ElectionsTest {
@@ -159,6 +164,49 @@ class ElectionsTest {
         brokers.register(2, "another boot");
         assertThat(brokers.shard(0).isr()).containsExactly(1, 3);
         assertThat(brokers.inSync(0, 1, 2, 3).error()).isEqualTo(Errors.INELIGIBLE_REPLICA);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // previous boot id, new boot id, clean shutdown, directories, stays in sync
+        "a,        a,  none,  77,    true",
+        "a,        a,  none,  77 78, true",
+        "a,        b,  last,  77,    true",
+        "a,        b,  last,  77 78, true",
+        "restored, b,  none,  77,    true",
+        "a,        b,  none,  77,    false",
+        "a,        b,  older, 77,    false",
+        "'',       '', none,  77,    false",
+        "a,        a,  none,  78,    false",
+        "a,        b,  last,  78,    false"
+    })
+    void lastIsrMemberStaysOnlyWithEvidence(String before, String now, String clean, String ids, boolean stays) {
+        long older = brokers.epoch(1);
+        brokers.fence(2);
+        brokers.fence(3);
+        register(before, older, "77");
+        assertThat(brokers.shard(0).isr()).containsExactly(1);
+
+        register(
+                now,
+                Map.of("none", -1L, "older", older, "last", brokers.epoch(1)).get(clean),
+                ids);
+
+        assertThat(brokers.shard(0).isr()).isEqualTo(stays ? List.of(1) : List.of());
+    }
+
+    private void register(String bootId, long cleanShutdownEpoch, String directoryIds) {
+        controller.apply(new Command.RegisterBroker(
+                1,
+                new Uuid(9, brokers.epoch(1)),
+                bootId,
+                Stream.of(directoryIds.split(" "))
+                        .map(id -> new Uuid(1, Long.parseLong(id)))
+                        .toList(),
+                List.of(),
+                Optional.empty(),
+                MetadataVersion.supported(),
+                cleanShutdownEpoch));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.image.Configs;
 import io.braid.image.Restore;
 import io.braid.image.Restore.Phase;
 import io.braid.image.RestoreProgress;
@@ -32,22 +33,63 @@ class RestoreDecisionsTest {
     }
 
     @Test
-    void topicIsReplacedOnlyIfItsSuccessorCanBeCreated() {
+    void topicIsReplacedOnlyAfterStagingAndIfItsSuccessorCanBeCreated() {
         controller.apply(creation(new Uuid(1, 2), 1));
         TopicImage old = controller.image().topic("t1").orElseThrow();
         alter(restore, Command.AlterRestore.NEW);
         Uuid id = restore.idFor(old);
         assertThat(id).as("ids are persisted").isEqualTo(new Uuid(0x1e3779b98ef1b1deL, 0xcc79d6af53e8e13bL));
 
+        assertThat(restore.twinOf(id).getMostSignificantBits()).isEqualTo(0x1e3779b98ef1b1dfL);
+        var swap = new Command.CreateRestoredTopics(1, List.of(old.id()), creation(id, 1));
+
+        stage(old);
+        assertThat(controller.apply(swap).ok()).isFalse();
+        alter(in(restore, Phase.SWAPPING), 1);
         controller.apply(new Command.CreateRestoredTopics(1, List.of(old.id()), creation(id, 9)));
+        controller.apply(new Command.CreateRestoredTopics(1, List.of(old.id()), creation(new Uuid(3, 4), 1)));
         assertThat(controller.image().topic("t1")).contains(old);
-        controller.apply(new Command.CreateRestoredTopics(1, List.of(old.id()), creation(id, 1)));
+        controller.apply(swap);
         assertThat(controller
                         .image()
                         .restores()
                         .blocks(controller.image().topic("t1").orElseThrow(), 0))
                 .isTrue();
         assertThat(controller.image().restores().blocks(old, 0)).isFalse();
+    }
+
+    @Test
+    void stagedRecordsStayUntilTheNewTopicHasThemOrIsDeleted() {
+        controller.apply(creation(new Uuid(1, 2), 1));
+        TopicImage old = controller.image().topic("t1").orElseThrow();
+        Uuid id = restore.idFor(old);
+        alter(restore, Command.AlterRestore.NEW);
+        stage(old);
+        alter(in(restore, Phase.SWAPPING), 1);
+        controller.apply(new Command.CreateRestoredTopics(1, List.of(old.id()), creation(id, 1)));
+        assertThat(delete(id)).isFalse();
+
+        for (Phase phase : List.of(Phase.SWAPPING, Phase.FILLING)) {
+            assertThat(alter(in(restore, phase), 1)).isTrue();
+            assertThat(alter(in(restore, Phase.CANCELING), 1)).isFalse();
+            assertThat(delete(restore.twinOf(id))).isFalse();
+        }
+
+        assertThat(delete(id)).isTrue();
+        assertThat(delete(restore.twinOf(id))).isTrue();
+    }
+
+    @Test
+    void logOfLevel15ReplaysItsEarlyReplacement() {
+        LocalController old = new Brokers(1, MetadataVersion.ONLINE_RESTORES).controller();
+        old.apply(creation(new Uuid(1, 2), 1));
+        old.apply(new Command.AlterRestore(restore, Command.AlterRestore.NEW));
+
+        old.apply(new Command.CreateRestoredTopics(1, List.of(new Uuid(1, 2)), creation(new Uuid(3, 4), 1)));
+
+        assertThat(old.image().hasTopic(new Uuid(3, 4))).isTrue();
+        assertThat(new Command.AlterRestore(in(restore, Phase.SWAPPING), 1).sinceMetadataVersion())
+                .isEqualTo(MetadataVersion.STAGED_RESTORES);
     }
 
     @Test
@@ -80,6 +122,27 @@ class RestoreDecisionsTest {
 
         controller.apply(new Command.MovePartitions(List.of(new MoveStep(id, 0, new MoveStep.Cancel()))));
         assertThat(alter(refill, Command.AlterRestore.NEW)).isTrue();
+    }
+
+    private void stage(TopicImage old) {
+        var staged = new NewTopic(
+                restore.twinOf(restore.idFor(old)),
+                restore.stagedPrefix() + old.id(),
+                1,
+                1,
+                true,
+                false,
+                Configs.EMPTY);
+        controller.apply(new Command.CreateRestoredTopics(
+                1, List.of(), new Command.CreateTopics(List.of(staged), PoolPolicy.DEFAULT, false)));
+    }
+
+    private boolean delete(Uuid id) {
+        return controller
+                .apply(new Command.DeleteTopics(List.of(Command.TopicRef.of(id))))
+                .items()
+                .get(0)
+                .ok();
     }
 
     private boolean alter(Restore next, int previousDriver) {

@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import net.jqwik.api.ForAll;
@@ -114,7 +115,7 @@ class AclsTest {
     private static Acls acls(int count) {
         Acls acls = Acls.EMPTY;
         for (int i = 0; acls.size() < count; i++) {
-            String tenant = String.format("tenant-%07d", i);
+            String tenant = String.format(Locale.ROOT, "tenant-%07d", i);
             acls = allow(acls, "User:" + tenant, tenant + ".", PatternType.PREFIXED);
             if (i % 10 == 0) {
                 acls = allow(acls, "User:" + tenant, tenant + ".orders", PatternType.LITERAL);

@@ -2,6 +2,7 @@ package io.braid.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ class PrefixRulesTest {
     private static int lookups(int count) {
         PrefixRules rules = PrefixRules.NONE;
         for (int i = 0; i < count; i++) {
-            rules = rule(rules, String.format("tenant-%07d.", i), Map.of("retention.ms", "1"));
+            rules = rule(rules, String.format(Locale.ROOT, "tenant-%07d.", i), Map.of("retention.ms", "1"));
         }
         int[] found = new int[1];
         int looks = rules.search("tenant-0000003.orders", rule -> found[0]++);

@@ -13,8 +13,10 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.quorum.message.BrokerHeartbeatResponse;
 import io.braid.quorum.message.FetchMetadataRequest;
 import io.braid.quorum.message.FetchMetadataResponse;
+import io.braid.quorum.message.VendorResponse.Leader;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -244,6 +246,36 @@ class BrokerSessionTest {
         }
         senders.get(0).join();
         assertThat(senders).hasSize(2);
+    }
+
+    @Test
+    void metadataIsCurrentOnlyIfAMajorityHadNothingNewerAfterTheHeartbeatWasSent() throws Exception {
+        Duration never = Duration.ofHours(1);
+        List<CompletableFuture<ApiMessage>> responses = new CopyOnWriteArrayList<>();
+        List<ControllerChannel> controllers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            controllers.add(new FunctionChannel(
+                    request -> {
+                        responses.add(new CompletableFuture<>());
+                        return responses.get(responses.size() - 1);
+                    },
+                    () -> {}));
+        }
+        SessionConfig config = new SessionConfig(TestClusters.registration(1), never, never, never, never);
+        try (HeartbeatLoop loop = new HeartbeatLoop(
+                NodeRuntime.SYSTEM, config, () -> controllers, () -> 7, (from, request, response) -> {})) {
+            long beforeNs = NodeRuntime.SYSTEM.nowNs();
+            loop.registered(5);
+            TestQuorum.await("a controller has no heartbeat", () -> responses.size() == 3);
+            long afterNs = NodeRuntime.SYSTEM.nowNs() + 1;
+            responses.get(0).complete(new BrokerHeartbeatResponse(Errors.NONE, "", Leader.UNKNOWN, false, 7));
+            assertThat(loop.wasCurrentSince(beforeNs, 8)).as("a minority").isFalse();
+            responses.get(1).complete(new BrokerHeartbeatResponse(Errors.NONE, "", Leader.UNKNOWN, false, 8));
+
+            assertThat(loop.wasCurrentSince(beforeNs, 8)).isTrue();
+            assertThat(loop.wasCurrentSince(beforeNs, 7)).as("older metadata").isFalse();
+            assertThat(loop.wasCurrentSince(afterNs, 8)).as("late responses").isFalse();
+        }
     }
 
     private record FunctionChannel(

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -69,7 +70,7 @@ final class MeasureQuorum {
         }
         say(topics + " topics in batches of 1,000", at);
         System.out.println(session.image());
-        System.out.printf("process heap per topic: %.1f bytes%n", (usedHeap() - before) / (double) topics);
+        System.out.printf(Locale.ROOT, "process heap per topic: %.1f bytes%n", (usedHeap() - before) / (double) topics);
         if (args.length > 2) {
             Thread.sleep(Long.parseLong(args[2]));
         }
@@ -101,6 +102,6 @@ final class MeasureQuorum {
     }
 
     private static void say(String description, long sinceNs) {
-        System.out.printf("%-45s %8.1f ms%n", description, (System.nanoTime() - sinceNs) / 1e6);
+        System.out.printf(Locale.ROOT, "%-45s %8.1f ms%n", description, (System.nanoTime() - sinceNs) / 1e6);
     }
 }

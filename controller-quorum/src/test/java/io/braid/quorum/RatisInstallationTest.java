@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -99,6 +100,28 @@ class RatisInstallationTest {
             QuorumNode node = quorum.start(id).node();
             await("topics are missing", () -> node.image().topicCount() == expected.topicCount() + 1);
             assertThat(quorum.failed()).isEmpty();
+        }
+    }
+
+    @Test
+    void snapshotFollowsManySmallChangesWithoutTopicFiles() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(directory, 1)
+                .sessionTimeout(Duration.ofMinutes(5))
+                .startAll()) {
+            BrokerSession broker = quorum.session(7);
+            broker.ready().get();
+            broker.unfence().get();
+            QuorumNode node = quorum.leader().node();
+            for (int from = 0; from < 520; from += 40) {
+                IntStream.range(from, from + 40)
+                        .mapToObj(i -> node.submit(TestClusters.topics(i, 1, 1)))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+            assertThat(node.image().hasTopicFiles()).isFalse();
+
+            Path snapshots = RaftDirectory.snapshots(quorum.directory(quorum.leaderId()));
+            await("the changes cause no snapshot", () -> hasSnapshot(snapshots, 0));
         }
     }
 

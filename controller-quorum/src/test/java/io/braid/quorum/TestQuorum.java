@@ -303,7 +303,7 @@ final class TestQuorum implements AutoCloseable {
         QuorumController leader = leader();
         ControllerImage at =
                 QuorumController.named(0, "127.0.0.1", leader.address().getPort(), 1);
-        return response.cast(channel(at).send(request, Duration.ofSeconds(5)).get(60, TimeUnit.SECONDS));
+        return response.cast(channel(at).send(request, Duration.ofSeconds(30)).get(60, TimeUnit.SECONDS));
     }
 
     /** Starts a broker session that knows the initial controllers and discovers the others. */

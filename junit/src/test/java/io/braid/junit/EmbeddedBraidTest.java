@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ForkJoinWorkerThread;
@@ -93,6 +94,22 @@ class EmbeddedBraidTest {
                     .hasMessageContainingAll("typo", "retention.mss");
         }
         assertThat(directory.resolve("data")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void dataDoesNotDependOnTheApplicationsLocale(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = Map.of("log.dir", directory.toString());
+        Locale original = Locale.getDefault();
+        Locale.setDefault(Locale.forLanguageTag("tr-TR-u-nu-arab")); // Turkish case rules and Arabic digits
+        try (EmbeddedBraid braid = EmbeddedBraid.start(settings)) {
+            assertThat(Clients.write(braid.bootstrapServers())).isZero();
+        } finally {
+            Locale.setDefault(original);
+        }
+
+        try (EmbeddedBraid braid = EmbeddedBraid.start(settings)) {
+            assertThat(Clients.write(braid.bootstrapServers())).isOne();
+        }
     }
 
     @Test

@@ -121,6 +121,11 @@ final class ActiveSegmentManager {
         rate.onAppend(bytes, nowMs);
     }
 
+    /** Returns the time since the last append. */
+    long idleMs(long nowMs) {
+        return rate.idleMs(nowMs);
+    }
+
     /** Returns whether an append of this size must start a new segment. If not, its disk space has been allocated. */
     boolean mustRoll(int batches, long bytes, long nowMs) {
         return !accepts(batches, nowMs) || !space.reaches(neededFor(bytes));

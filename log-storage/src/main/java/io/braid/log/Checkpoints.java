@@ -65,6 +65,9 @@ final class Checkpoints {
 
     private long requestedLsn;
 
+    /** Whether an {@link IdleCheckpoint} has been requested and not started. */
+    private boolean idle;
+
     /** A written flush, which may be installed once the entries below {@code waitsForLsn} are committed. */
     private record Flushed(TableFlush flush, long lsn, long waitsForLsn) {}
 
@@ -102,6 +105,7 @@ final class Checkpoints {
     /** Starts after recovery. */
     void start(long replayedBytes) throws IOException {
         corrupt = false;
+        idle = false;
         checkpointedBytes = flusher.appendedBytes() - replayedBytes;
         findOldest();
         deleteUnusedRuns(log.tables().runs().ids());
@@ -176,9 +180,19 @@ final class Checkpoints {
         return context.config().formats().allowsNewest() ? log.tables().unflushedBytes() / HEAP_RATIO : fullBytes;
     }
 
-    /** Returns whether a checkpoint is worth writing to free this much disk space. */
+    /** Returns whether a checkpoint is worth writing to save this many bytes of disk space or replay. */
     boolean isWorth(long freedBytes) {
         return freedBytes >= Math.max(context.config().segmentBytesMin() / 2, SPACE_RATIO * estimatedBytes());
+    }
+
+    /** Returns the bytes that have been appended since the newest checkpoint. */
+    long bytesSince() {
+        return flusher.appendedBytes() - checkpointedBytes;
+    }
+
+    /** Makes a checkpoint due, regardless of the log's growth. */
+    void onIdle() {
+        idle = true;
     }
 
     /**
@@ -188,7 +202,7 @@ final class Checkpoints {
      */
     boolean hasGrown(boolean urgent) {
         long threshold = Math.max(context.config().checkpointMinBytes(), GROWTH_RATIO * estimatedBytes());
-        return flusher.appendedBytes() - checkpointedBytes >= (urgent ? 1 : threshold);
+        return idle || bytesSince() >= (urgent ? 1 : threshold);
     }
 
     /** Returns whether the tables are intact and may be written. */
@@ -202,6 +216,7 @@ final class Checkpoints {
      * @param alone whether to delete all older checkpoints that recovery does not need, to free their segments
      */
     Merger.Task checkpoint(boolean alone) {
+        idle = false;
         return task(true, alone ? 1 : KEPT);
     }
 

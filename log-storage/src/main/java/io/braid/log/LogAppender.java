@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.LogWitness;
 import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryHeader;
@@ -31,6 +32,7 @@ final class LogAppender {
     private final ActiveSegmentManager tail;
     private final EntryApplier applier;
     private final LogViews views;
+    private final LogWitness.Slot witness;
     private final ReplicatedRun replicated = new ReplicatedRun();
     /**
      * Whether to assign one LSN per record even if no earlier entry is numbered that way. Once one entry is, all later
@@ -44,13 +46,15 @@ final class LogAppender {
             GroupFlusher flusher,
             ActiveSegmentManager tail,
             EntryApplier applier,
-            LogViews views) {
+            LogViews views,
+            LogWitness.Slot witness) {
         this.context = context;
         this.lifecycle = lifecycle;
         this.flusher = flusher;
         this.tail = tail;
         this.applier = applier;
         this.views = views;
+        this.witness = witness;
     }
 
     /** See {@link SharedLog#countRecords}. */
@@ -166,11 +170,12 @@ final class LogAppender {
     }
 
     private void onWritten(long position, long bytes) {
+        long nextLsn = applier.nextLsn();
+        witness.endLsn(nextLsn);
         if (applier.tables().partitions.hasCopies()) {
             context.onCopies();
         }
         Segment active = tail.active();
-        long nextLsn = applier.nextLsn();
         active.file()
                 .recent()
                 .onWrite(position - SegmentWriter.FRAME_BYTES, context.clock().nowNs());

@@ -11,7 +11,9 @@ import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.LogWitness;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.disk.SharedMemory;
 import io.braid.log.files.DirectoryState;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -64,6 +66,7 @@ public final class LogDirectory implements AutoCloseable {
     private final FileChannel lockChannel;
     private final Uuid directoryId;
     private final boolean cleanStart;
+    private final LogWitness witness;
     private final Map<Integer, SharedLog> open = new ConcurrentHashMap<>();
     private final Set<Integer> recovered = ConcurrentHashMap.newKeySet();
     private final MergeBudget mergeBudget;
@@ -76,7 +79,8 @@ public final class LogDirectory implements AutoCloseable {
             SegmentStore store,
             FileChannel lockChannel,
             Uuid directoryId,
-            boolean cleanStart) {
+            boolean cleanStart,
+            LogWitness witness) {
         this.path = state.path();
         this.state = state;
         this.events = events;
@@ -84,6 +88,7 @@ public final class LogDirectory implements AutoCloseable {
         this.lockChannel = lockChannel;
         this.directoryId = directoryId;
         this.cleanStart = cleanStart;
+        this.witness = witness;
         this.mergeBudget = new MergeBudget(state.config().rewrite());
     }
 
@@ -111,17 +116,37 @@ public final class LogDirectory implements AutoCloseable {
     public static LogDirectory open(
             Path dir, LogConfig config, LogListener events, SegmentStore store, NodeRuntime runtime, DiskDriver driver)
             throws LogDirectoryException {
+        return open(dir, config, events, store, runtime, driver, SharedMemory.NONE);
+    }
+
+    /**
+     * Opens a broker's directory.
+     *
+     * @param memory holds the directory's {@link LogWitness}
+     */
+    public static LogDirectory open(
+            Path dir,
+            LogConfig config,
+            LogListener events,
+            SegmentStore store,
+            NodeRuntime runtime,
+            DiskDriver driver,
+            SharedMemory memory)
+            throws LogDirectoryException {
         FileChannel lock = null;
         try {
             DurableFiles.createDirectories(dir.resolve("shards"));
             lock = lock(dir);
             SnapshotSwitch.recover(dir.resolve("shards"));
+            boolean created = !Files.exists(dir.resolve(DirectoryState.PROPERTIES_FILE));
             Uuid id = readOrCreateId(dir, runtime);
-            boolean clean = Files.deleteIfExists(dir.resolve(CLEAN_FILE));
+            boolean clean = Files.exists(dir.resolve(CLEAN_FILE));
+            LogWitness witness = LogWitness.open(dir, clean || created, memory, runtime);
+            Files.deleteIfExists(dir.resolve(CLEAN_FILE));
             DurableFiles.force(dir);
             DirectoryState state = new DirectoryState(dir, config, events, runtime, driver);
             state.pollSpace();
-            return new LogDirectory(state, events, store, lock, id, clean);
+            return new LogDirectory(state, events, store, lock, id, clean, witness);
         } catch (IOException e) {
             closeQuietly(lock);
             String reason = Preallocation.isNoSpace(e) ? "the disk is full" : e.toString();
@@ -213,6 +238,7 @@ public final class LogDirectory implements AutoCloseable {
         SharedLog log = new SharedLog(
                 new LogContext(shardId, files, events, state),
                 mergeBudget,
+                witness.slot(shardId),
                 state.runtime().random().nextLong(),
                 clean -> onClosed(shardId, clean));
         open.put(shardId, log);
@@ -232,11 +258,15 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     SnapshotInstall install(int shardId, SnapshotManifest manifest, FileStep step) throws IOException {
+        LogWitness.Slot slot = witness.slot(shardId);
         return new SnapshotInstall(
                 state,
                 new SnapshotSwitch(path.resolve("shards"), shardId),
                 manifest,
-                () -> checkNotOpen(shardId),
+                () -> {
+                    checkNotOpen(shardId);
+                    slot.endLsn(0);
+                },
                 step);
     }
 
@@ -247,6 +277,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void drop(int shardId) throws IOException {
         checkNotOpen(shardId);
+        witness.slot(shardId).endLsn(0);
         new SnapshotSwitch(path.resolve("shards"), shardId).drop(FileStep.NONE);
     }
 
@@ -361,6 +392,11 @@ public final class LogDirectory implements AutoCloseable {
         return cleanStart;
     }
 
+    /** Returns the evidence of whether the logs have lost entries since the broker's last registration. */
+    public LogWitness witness() {
+        return witness;
+    }
+
     private void onClosed(int shardId, boolean clean) {
         unclean |= !clean;
         open.remove(shardId);
@@ -368,7 +404,8 @@ public final class LogDirectory implements AutoCloseable {
 
     /**
      * Writes the clean-shutdown marker if all logs were closed cleanly, and releases the lock. Close the logs first, on
-     * their owner threads. After a crash, no marker is written until every log has been recovered.
+     * their owner threads. After a crash, no marker is written until every log has been recovered. Neither is one
+     * written while a log lacks witnessed entries, because its replica may still be in the ISR.
      */
     @Override
     public void close() throws IOException {
@@ -376,8 +413,10 @@ public final class LogDirectory implements AutoCloseable {
             if (open.isEmpty()
                     && !unclean
                     && !state.failed()
+                    && witness.isSettled()
                     && (cleanStart || recovered.containsAll(shardsOnDisk()))) {
                 DurableFiles.writeAtomically(path.resolve(CLEAN_FILE), "");
+                witness.delete();
             }
         } finally {
             lockChannel.close();

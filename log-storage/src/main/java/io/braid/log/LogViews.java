@@ -84,7 +84,8 @@ final class LogViews {
         return new PartitionView(
                 segments,
                 segments.list(),
-                index().of(partitions, row),
+                index().of(partitions, row)
+                        .compactedBelow(applier.tables().transactions.forgottenBelow(row)),
                 partitions.logStartOffset(row),
                 partitions.nextOffset(row),
                 partitions.copiedEnd(row),

@@ -7,6 +7,7 @@ import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.LogWitness;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.CorruptRunException;
@@ -18,6 +19,10 @@ import io.braid.log.files.LogContext;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.keys.KeyIndex;
+import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.keys.KeySnapshot;
+import io.braid.log.keys.LogContents;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
 import io.braid.log.merge.LiveManifest;
@@ -64,8 +69,10 @@ import java.util.function.IntPredicate;
 public final class SharedLog implements AutoCloseable {
     private final LogContext context;
     private final GroupFlusher flusher;
+    private final LogWitness.Slot witness;
     private final MaintenanceLanes maintenance;
     private final Checkpoints checkpoints;
+    private final IdleCheckpoint idleCheckpoint;
     private final TableMemory memory;
     private final ActiveSegmentManager tail;
     private final EntryApplier applier;
@@ -80,6 +87,7 @@ public final class SharedLog implements AutoCloseable {
     private final Consumer<Boolean> onClosed;
     private final long producerSeed;
     private final ArchiveAccess archiveAccess;
+    private final KeyIndex keyIndex;
 
     private LogTables tables;
     private SegmentSet segments;
@@ -92,11 +100,15 @@ public final class SharedLog implements AutoCloseable {
      * Recovers the log.
      *
      * @param mergeBudget the rewrite budget of the log directory
+     * @param witness the end of the log before it was opened, which each append updates
      * @param seed the hash seed of the tables whose keys clients control
      * @param onClosed notified whether the log was closed cleanly
      */
-    SharedLog(LogContext context, MergeBudget mergeBudget, long seed, Consumer<Boolean> onClosed) throws IOException {
+    SharedLog(
+            LogContext context, MergeBudget mergeBudget, LogWitness.Slot witness, long seed, Consumer<Boolean> onClosed)
+            throws IOException {
         this.context = context;
+        this.witness = witness;
         this.producerSeed = seed;
         this.onClosed = onClosed;
         ReclaimSignal reclaim = new ReclaimSignal();
@@ -111,12 +123,13 @@ public final class SharedLog implements AutoCloseable {
         this.applier = new EntryApplier(reclaim);
         this.views = new LogViews(tail, applier);
         this.lifecycle = new LogLifecycle(context);
-        this.appender = new LogAppender(context, lifecycle, flusher, tail, applier, views);
+        this.appender = new LogAppender(context, lifecycle, flusher, tail, applier, views, witness);
         LogState state = new LogState(tail, applier, views, appender);
         this.retention = new LogRetention(state);
         this.manifest = new LiveManifest(context);
         this.merger = new Merger(context, mergeBudget, flusher, reclaim, manifest, state);
         this.checkpoints = new Checkpoints(context, flusher, pins, state);
+        this.idleCheckpoint = new IdleCheckpoint(context.config(), checkpoints, state);
         this.memory = new TableMemory(context.config().state(), checkpoints, state);
         this.maintenance = new MaintenanceLanes(
                 context, flusher, preallocator, pins, reclaim, merger, manifest, checkpoints, memory, state);
@@ -124,8 +137,10 @@ public final class SharedLog implements AutoCloseable {
                 new CompactionHandover(new Compactor(context, mergeBudget, manifest, flusher), reclaim, state);
         this.archiveAccess =
                 new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
+        this.keyIndex = new KeyIndex(context, pins, flusher, flusher::flushedLsn);
         try {
             recover();
+            keyIndex.recover(nextLsn(), lost.isPresent());
         } catch (IOException | RuntimeException e) {
             context.objects().close();
             memory.close();
@@ -263,12 +278,36 @@ public final class SharedLog implements AutoCloseable {
         return archive.forMove().map(objects -> snapshot(objects).includeLastCopies());
     }
 
+    /** Returns the log's key index, which has no files until it is first used. Any thread. */
+    public KeyIndex keyIndex() {
+        return keyIndex;
+    }
+
+    /**
+     * Returns the state that lookups and the maintenance of the key index work from. Cheap.
+     *
+     * @param commitLsn the LSN below which entries are never truncated
+     * @param forMaintenance whether the result is for {@link KeyIndex#maintain}
+     */
+    public KeySnapshot keys(KeyIndexPolicy policy, long commitLsn, boolean forMaintenance) {
+        return new KeySnapshot(
+                keyIndex,
+                policy,
+                entries(),
+                Math.min(commitLsn, nextLsn()),
+                keyIndex.truncations(),
+                segments.compacted(),
+                keyIndex.needsContents(policy, forMaintenance) && !tables.hasFailed()
+                        ? Optional.of(new LogContents(tableSnapshot(), views(), nextLsn()))
+                        : Optional.empty());
+    }
+
     /** Returns a snapshot of the segments, indexes and tables. */
     public CompactionView contents() {
         return views.compaction();
     }
 
-    /** Returns the flushed entries that recovery found missing, if any. The value is kept until the log is reopened. */
+    /** Returns the flushed or witnessed entries that recovery found missing, if any. The value is kept until the log is reopened. */
     public Optional<LostEntries> lostEntries() {
         return lost;
     }
@@ -353,6 +392,9 @@ public final class SharedLog implements AutoCloseable {
         compaction.installSegments();
         if (tail.mustRetire(nowMs)) {
             rollActive();
+        }
+        if (context.directory().writable()) {
+            idleCheckpoint.poll(nowMs);
         }
         expireProducers(nowMs);
         return maintenance.next(nowMs).or(compaction.changes()::poll);
@@ -474,6 +516,7 @@ public final class SharedLog implements AutoCloseable {
         if (lsn == nextLsn()) {
             return;
         }
+        witness.endLsn(lsn);
         retention.reset();
         maintenance.stop();
         compaction.stop();
@@ -482,6 +525,7 @@ public final class SharedLog implements AutoCloseable {
         EntryBatch entry = new EntryBatch();
         entry.addTruncation(Math.max(0, tables.epochs.latestEpoch()));
         try {
+            keyIndex.onTruncating(lsn);
             checkpoints.removeAbove(lsn);
             boolean cut = applier.canUndo(lsn)
                     && tail.active() != null
@@ -543,7 +587,7 @@ public final class SharedLog implements AutoCloseable {
         tables = recovered.tables();
         tables.eviction().users(row -> rowUsers.test(row));
         segments = recovered.segments();
-        lost = recovered.lost();
+        lost = recovered.lost().or(() -> unreachedEntries(recovered.nextLsn()));
         applier.start(tables, recovered.nextLsn());
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
@@ -554,12 +598,24 @@ public final class SharedLog implements AutoCloseable {
         compaction.start();
     }
 
+    /** Reports the entries that a process appended, but that recovery did not find because the volume lost its cache. */
+    private Optional<LostEntries> unreachedEntries(long nextLsn) {
+        if (nextLsn >= witness.endLsn()) {
+            return Optional.empty();
+        }
+        String reason = "the volume lost unflushed entries without a reboot; the log ended at LSN " + witness.endLsn();
+        long minBytes = witness.endLsn() - nextLsn; // the size is unknown, but each LSN needs at least one byte
+        context.events().onUnsyncedTailLost(context.shard(), nextLsn, minBytes, reason);
+        return Optional.of(new LostEntries(nextLsn, nextLsn, reason));
+    }
+
     /** Shuts down cleanly: flushes, then writes the active segment's index and a checkpoint. Blocks. Idempotent. */
     @Override
     public void close() throws IOException {
         if (!lifecycle.close()) {
             return;
         }
+        keyIndex.close(!lifecycle.hasFailed());
         maintenance.stop();
         compaction.stop();
         maintenance.takeResults(this::onSealed, this::onDeleted);
@@ -578,7 +634,11 @@ public final class SharedLog implements AutoCloseable {
             checkpoints.discard();
             tables.close();
             memory.close();
-            onClosed.accept(!lifecycle.hasFailed() && !tables.hasFailed());
+            boolean clean = !lifecycle.hasFailed() && !tables.hasFailed() && flushedLsn() >= nextLsn();
+            if (clean && nextLsn() >= witness.endLsn()) {
+                witness.endLsn(0);
+            }
+            onClosed.accept(clean);
         }
     }
 

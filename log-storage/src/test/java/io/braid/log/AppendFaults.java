@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -160,6 +161,7 @@ final class AppendFaults {
             long faults = minorFaults() - faultsBefore;
             Arrays.sort(nanos);
             System.out.printf(
+                    Locale.ROOT,
                     "{\"figure\":\"append\",\"way\":\"%s\",\"bytes\":%d,\"appends\":%d,\"cpuSecondsPerGb\":%.3f,\"backgroundCpuSecondsPerGb\":%.3f,\"faultsPerAppend\":%.2f,"
                             + "\"p50Us\":%.1f,\"p99Us\":%.1f,\"p999Us\":%.1f}%n",
                     way,

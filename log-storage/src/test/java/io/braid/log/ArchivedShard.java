@@ -321,7 +321,7 @@ final class ArchivedShard implements AutoCloseable {
         /** Replaces the log with a copy of the leader's, and returns the size of that copy. */
         long replace() throws IOException {
             commit();
-            return install(leader.log().snapshot());
+            return install(leader.log().keyIndex().addTo(leader.log().snapshot()));
         }
 
         /** Copies the leader's log as the target of a shard move, and then becomes the only replica. */

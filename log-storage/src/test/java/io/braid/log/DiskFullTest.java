@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.braid.log.config.LogConfig;
+import io.braid.log.disk.CachedPages;
+import io.braid.log.disk.DiskDriver;
+import io.braid.log.disk.DocumentQueue;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
@@ -14,6 +17,7 @@ import io.braid.log.retention.RetentionPolicy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +122,52 @@ class DiskFullTest {
             assertThat(log.view(0).nextOffset()).isEqualTo(appended);
             assertThat(log.readAll(0).length).isGreaterThan(4 << 20);
             assertThat(log.events.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void copyOnWriteDiskRejectsBatchesBetweenPolls() throws IOException {
+        try (LogFixture log = new LogFixture(disk.resolve("log"), CONFIG.withMinFreeBytes(2 << 20))) {
+            log.driver = new CopyOnWriteDriver();
+            log.reopen();
+
+            assertThatThrownBy(() -> {
+                        while (true) {
+                            appendOnce(log);
+                        }
+                    })
+                    .isInstanceOf(LogFullException.class);
+
+            assertThat(log.directory.writable()).isFalse();
+            assertThat(log.events.failures).isEmpty();
+        }
+    }
+
+    /** Like ZFS, reports success for an allocation but reserves nothing. */
+    private static final class CopyOnWriteDriver implements DiskDriver {
+        @Override
+        public long usableSpace(Path file) throws IOException {
+            return LogDirectory.SYSTEM_DRIVER.usableSpace(file);
+        }
+
+        @Override
+        public boolean allocate(Path file, long from, long bytes) {
+            return true;
+        }
+
+        @Override
+        public boolean copiesOnWrite(FileStore store) {
+            return true;
+        }
+
+        @Override
+        public DocumentQueue openQueue(Path directory, int firstSegment) throws IOException {
+            return LogDirectory.SYSTEM_DRIVER.openQueue(directory, firstSegment);
+        }
+
+        @Override
+        public CachedPages openCached(Path file) {
+            return CachedPages.NONE;
         }
     }
 

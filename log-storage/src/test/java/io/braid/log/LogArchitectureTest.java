@@ -17,8 +17,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
+import io.braid.log.disk.CLibrary;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.SystemError;
+import io.braid.log.disk.TmpfsMemory;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
@@ -70,6 +73,7 @@ class LogArchitectureTest {
                     LogSnapshot.class,
                     SnapshotInstall.class,
                     DurableFiles.class,
+                    TmpfsMemory.class,
                     DirectoryStore.class,
                     LogDirectory.class)
             .or(JavaClass.Predicates.resideInAPackage("io.braid.log.remote"))
@@ -86,6 +90,7 @@ class LogArchitectureTest {
     private static final DescribedPredicate<JavaClass> SIMULATED =
             not(JavaClass.Predicates.resideInAnyPackage("..archive", "..catalog", "..remote", "..salvage", "..store")
                     .or(belongToAnyOf(NativeDriver.class, FileMapping.class, Uninterrupted.class))
+                    .or(belongToAnyOf(CLibrary.class, SystemError.class))
                     .or(simpleName("ChronicleDocuments"))
                     .or(simpleName("SegmentCycle")));
 
@@ -146,7 +151,8 @@ class LogArchitectureTest {
     @Test
     void onlyTheLocalReaderReadsFromFileChannel() {
         noClasses()
-                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class).or(simpleName("ObjectFile"))))
+                .that(not(belongToAnyOf(LocalFile.class, FileMapping.class, TmpfsMemory.class)
+                        .or(simpleName("ObjectFile"))))
                 .should()
                 .accessTargetWhere(
                         target(owner(assignableTo(FileChannel.class))).and(target(nameMatching("read|map|transferTo"))))

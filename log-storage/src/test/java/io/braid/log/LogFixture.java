@@ -3,8 +3,10 @@ package io.braid.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogConfig;
+import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.disk.SharedMemory;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.log.retention.LogStartAdvance;
@@ -12,6 +14,7 @@ import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.retention.RetentionScan;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -38,6 +41,8 @@ final class LogFixture implements AutoCloseable {
     final Events events = new Events();
     LogConfig config;
     SegmentStore store = SegmentStore.LOCAL;
+    DiskDriver driver = LogDirectory.SYSTEM_DRIVER;
+    SharedMemory memory;
     Path path;
     LogDirectory directory;
     SharedLog log;
@@ -48,6 +53,11 @@ final class LogFixture implements AutoCloseable {
     boolean counts;
 
     LogFixture(Path path, LogConfig config) {
+        this(path, config, SharedMemory.NONE);
+    }
+
+    LogFixture(Path path, LogConfig config, SharedMemory memory) {
+        this.memory = memory;
         this.path = path;
         this.config = config;
         open();
@@ -55,7 +65,7 @@ final class LogFixture implements AutoCloseable {
 
     void open() {
         try {
-            directory = LogDirectory.open(path, config, events, store);
+            directory = LogDirectory.open(path, config, events, store, NodeRuntime.SYSTEM, driver, memory);
             log = directory.open(0);
             if (counts) {
                 log.countRecords();

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +72,7 @@ class MetadataVersion8LogTest {
                         Integer.MAX_VALUE,
                         (msb, lsb) -> true,
                         batch -> lines.add(String.format(
+                                Locale.ROOT,
                                 "%d %d %d %d %08x",
                                 batch.offset(),
                                 batch.partition(),

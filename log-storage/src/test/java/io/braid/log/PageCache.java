@@ -1,15 +1,15 @@
 package io.braid.log;
 
+import io.braid.log.disk.CLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import jnr.ffi.LibraryLoader;
 import net.openhft.posix.PosixAPI;
 
-/** Evicts files from the page cache. Stateless. */
+/** Evicts files from the page cache, unless the system lacks posix_fadvise, as macOS does. Stateless. */
 final class PageCache {
     private static final int POSIX_FADV_DONTNEED = 4;
 
@@ -22,7 +22,10 @@ final class PageCache {
 
     /** Evicts the files under a directory from the page cache, except for mapped pages. Needs only read permission. */
     static void drop(Path directory) {
-        LibC libC = LibraryLoader.create(LibC.class).failImmediately().load("c");
+        LibC libC = CLibrary.bind(LibC.class, c -> c.posix_fadvise(-1, 0, 0, 0)).orElse(null);
+        if (libC == null) {
+            return;
+        }
         PosixAPI posix = PosixAPI.posix();
         try (Stream<Path> below = Files.walk(directory)) {
             List<Path> files = below.filter(Files::isRegularFile).toList();

@@ -1,10 +1,12 @@
 package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.rows.ScratchDirectory;
 import io.braid.log.segment.Segment;
+import io.braid.log.write.NativeDriver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,6 +41,7 @@ class PreallocationTest {
     /** Returns the allocated bytes beyond the entries in Chronicle's directory. Java cannot count a file's blocks. */
     private static long spareBytes(LogFixture log) throws IOException, InterruptedException {
         Path queue = active(log).file().path().getParent();
+        assumeFalse(new NativeDriver().copiesOnWrite(Files.getFileStore(queue)), "du does not show allocated ranges");
         Process du = new ProcessBuilder("du", "-sk", queue.toString()).start();
         String output = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(du.waitFor()).isZero();

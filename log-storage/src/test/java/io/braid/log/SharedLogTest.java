@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
+import io.braid.log.segment.MappingBudget;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -106,6 +107,32 @@ class SharedLogTest {
             assertThat(log.directory.cleanStart()).isTrue();
             assertThat(log.events.corruptions).isEmpty();
         }
+    }
+
+    @Test
+    void segmentsBeyondTheMappingLimitAreReadWithoutAMapping() {
+        MappingBudget budget = MappingBudget.PROCESS;
+        int others = budget.mapped();
+        int usual = budget.limitTo(others + 2);
+        try (LogFixture log = new LogFixture(temp.resolve("a"), LogFixture.SMALL)) {
+            for (int i = 0; i < 200; i++) {
+                append(log, i % 7, 1 + i % 3, i % 5 == 0 ? 30_000 : 100);
+            }
+            assertAllThere(log);
+            assertThat(budget.mapped()).isEqualTo(others + 2);
+
+            log.reopen();
+            budget.limitTo(0);
+            assertAllThere(log);
+            assertThat(budget.mapped()).isEqualTo(others);
+
+            budget.limitTo(usual);
+            assertAllThere(log);
+            assertThat(budget.mapped()).isGreaterThan(others + 2);
+        } finally {
+            budget.limitTo(usual);
+        }
+        assertThat(budget.mapped()).isEqualTo(others);
     }
 
     @Test

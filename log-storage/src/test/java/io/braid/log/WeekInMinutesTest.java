@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
@@ -210,8 +211,12 @@ class WeekInMinutesTest {
         double written = 1 + (double) events.bytesRewritten.get() / appended;
         if (LARGE) {
             System.out.printf(
+                    Locale.ROOT,
                     "appended %d MiB, written %.2f x, disk use at most %.2f x live, %d rewrites%n",
-                    appended >> 20, written, worstDisk, events.rewritten.size());
+                    appended >> 20,
+                    written,
+                    worstDisk,
+                    events.rewritten.size());
         }
         assertThat(events.rewritten).isNotEmpty();
         assertThat(events.failures).isEmpty();

@@ -21,6 +21,7 @@ public final class AppendCondition {
     public static final int TAG = 10_010;
 
     public static final short FIRST_VERSION = 9;
+    public static final short FIRST_LEVEL = 8;
 
     /** The error for an unmet condition. Nothing was appended, and the conflicting records are committed. */
     public static final Errors CONFLICT = Errors.INVALID_UPDATE_VERSION;

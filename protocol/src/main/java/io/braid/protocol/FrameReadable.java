@@ -1,5 +1,7 @@
 package io.braid.protocol;
 
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyPlacementTag;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -133,6 +135,8 @@ public class FrameReadable implements Readable {
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
         checkPlainLength(size);
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
+                || tag == KeyCondition.TAG
+                || tag == KeyPlacementTag.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)
                 || tag == RANGES_TAG

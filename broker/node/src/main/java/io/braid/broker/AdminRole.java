@@ -19,11 +19,14 @@ import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operate.DescribeBalancerHandler;
 import io.braid.broker.operate.OperatorHandlers;
 import io.braid.broker.operate.VoterChanges;
+import io.braid.broker.operator.CertificateIssues;
+import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.ViewIssues;
 import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.topic.LogDirs;
 import io.braid.broker.transaction.api.CoordinatedProducers;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.watch.WatchApi;
 import java.util.List;
 import java.util.stream.Stream;
@@ -79,6 +82,7 @@ final class AdminRole implements Component {
                         metadata::quorum,
                         () -> Stream.of(
                                         health.issues(),
+                                        controllerCertificates(),
                                         ViewIssues.of(metadata.image()),
                                         RestoreIssues.of(metadata.image(), node.id()))
                                 .flatMap(List::stream)
@@ -108,6 +112,7 @@ final class AdminRole implements Component {
                         authorizer,
                         new ShardChanges(node.shards()),
                         coordinators.groups(),
+                        node.heap().loan(MemoryShare.CHANGE_JOURNALS),
                         node.pools().background(),
                         node.pools().readers())
                 .addTo(table);
@@ -118,6 +123,16 @@ final class AdminRole implements Component {
         node.metrics().gauges().bind(NodeGauges.Labeled.PURGATORY, "watch", watch::waiting);
         new ClusterGauges(node.id(), node.metadata()::image).bind(node.metrics().gauges());
         scheduler.every(HealthChecks.SAMPLE_INTERVAL_MS, health::sample);
+    }
+
+    private List<HealthIssue> controllerCertificates() {
+        long nowMs = node.runtime().wallMs();
+        return node.metadata().session().certificateExpiryMs().entrySet().stream()
+                .flatMap(one ->
+                        CertificateIssues.of(
+                                "controller " + one.getKey(), "a certificate", (one.getValue() - nowMs) / 1000)
+                                .stream())
+                .toList();
     }
 
     /** Ends all metadata watches. */

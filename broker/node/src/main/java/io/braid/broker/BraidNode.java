@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.config.HostPort;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumVoter;
@@ -11,6 +12,7 @@ import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.tls.CertificateExpiry;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.image.ClusterImage;
@@ -38,7 +40,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -230,10 +231,16 @@ public final class BraidNode implements AutoCloseable {
 
     private void run() throws NodeStartException, LogDirectoryException, IOException, InterruptedException {
         StartChecks.beforeStart(config);
-        NodeSecurity security =
-                NodeSecurity.of(config, opened(new CertificateFiles(runtime, CertificateFiles.INTERVAL)));
+        CertificateFiles certificates = opened(new CertificateFiles(runtime, CertificateFiles.INTERVAL));
+        NodeSecurity security = NodeSecurity.of(config, certificates);
+        certificates.warnDaily();
         NodeMetrics metrics = opened(new NodeMetrics(runtime));
-        HeapShares heap = new HeapShares(config.values(), Runtime.getRuntime().maxMemory());
+        CertificateExpiry expiry = certificates.expiry();
+        for (CertificateExpiry.Store store : expiry.stores()) {
+            metrics.gauges().bindCertificates(store.listener(), store.setting(), () -> expiry.remainingSeconds(store));
+        }
+        MemoryPlan plan = MemoryPlan.of(config.values());
+        HeapShares heap = new HeapShares(plan);
         SessionMetadata metadata = new SessionMetadata(
                 runtime, metrics.commands(), () -> storage.topics(), () -> heap.limit(HeapShares.Kind.METADATA));
         archive = opened(new ArchiveRole(config, platform, metadata));
@@ -243,10 +250,14 @@ public final class BraidNode implements AutoCloseable {
             metas.add(Uninterrupted.call(
                     runtime, () -> MetaProperties.open(path, config.node().nodeId())));
         }
+        RestartEvidence evidence = new RestartEvidence(List.copyOf(directories.values()), metas);
         archive.onDirectoriesOpened(directories.keySet().iterator().next(), metas);
         ListenerPorts ports = opened(ListenerPorts.reserve(runtime, config));
+        MemoryReport.log(plan); // after the checks whose failure must be the only line of output
         EventLoopGroup group = eventLoops(metrics);
+        DescriptorWatch descriptors = opened(new DescriptorWatch(runtime, platform.descriptors()));
         admin = opened(startAdmin(config.listeners().admin(), metrics, security));
+        admin.useDescriptors(descriptors.budget(), metrics.requests());
         // Created before the broker, so that it is closed only after the broker has left the cluster.
         EventLoopGroup controllerLoops = controllerLoops();
         storage = config.node().isController()
@@ -262,10 +273,14 @@ public final class BraidNode implements AutoCloseable {
                     platform,
                     heap,
                     security.peers(),
+                    descriptors.peers(),
                     topics,
                     controllerLoops,
                     metrics.requests(),
                     this::onFatal));
+            if (!config.node().isBroker()) { // a broker reports its own certificates
+                controller.reportCertificateExpiry(expiry::firstExpiryMs);
+            }
             quorumGauges(metrics);
             metrics.balancer().bind(controller.balancer());
         } else {
@@ -286,20 +301,17 @@ public final class BraidNode implements AutoCloseable {
                             logConfig(),
                             archive,
                             ports.clients(),
+                            descriptors,
                             group,
                             this::onFatal))));
-            register(
-                    directories.values(),
-                    metas.get(0),
-                    controllerLoops,
-                    security.peers().controllers());
+            register(evidence, metas.get(0), controllerLoops, security.peers().controllers());
         }
         if (controller != null) {
             controller.awaitReady();
             OwnerOnly.restrict(MetadataStorage.controllerDirectory(config)); // files from a first start
         }
         if (broker != null) {
-            serveBroker(metas);
+            serveBroker(metas, evidence);
         }
         monitorDisks(List.copyOf(directories.keySet()), metadata, metrics);
         serving = true;
@@ -348,10 +360,9 @@ public final class BraidNode implements AutoCloseable {
     /**
      * Registers the broker before the quorum has formed, so that the first active controller does not consider it dead.
      */
-    private void register(
-            Collection<LogDirectory> directories, MetaProperties meta, EventLoopGroup controllerLoops, ClusterTls tls)
+    private void register(RestartEvidence evidence, MetaProperties meta, EventLoopGroup controllerLoops, ClusterTls tls)
             throws IOException {
-        boolean clean = directories.stream().allMatch(LogDirectory::cleanStart);
+        evidence.report();
         ConnectOptions options = tls.options();
         ControllerConnector connector = named -> new SocketControllerChannel(named, controllerLoops, options);
         broker.register(
@@ -359,10 +370,11 @@ public final class BraidNode implements AutoCloseable {
                 channels(connector, controllerLoops, options),
                 connector,
                 meta.clusterId().orElse(""),
-                clean ? meta.brokerEpoch() : -1);
+                evidence);
     }
 
-    private void serveBroker(List<MetaProperties> metas) throws NodeStartException, IOException, InterruptedException {
+    private void serveBroker(List<MetaProperties> metas, RestartEvidence evidence)
+            throws NodeStartException, IOException, InterruptedException {
         broker.serve();
         for (MetaProperties meta : metas) {
             if (meta.clusterId().isPresent() && !meta.clusterId().get().equals(broker.clusterId())) {
@@ -376,6 +388,7 @@ public final class BraidNode implements AutoCloseable {
                 return null;
             });
         }
+        evidence.onRegistered();
         admin.useCatchUpCheck(new InitialCatchUp(
                 config.node().nodeId(), () -> metadata().image().shards())::pending);
         admin.open(broker.http());
@@ -394,7 +407,13 @@ public final class BraidNode implements AutoCloseable {
                 usable.put(
                         path,
                         opened(LogDirectory.open(
-                                path, logConfig(), events, SegmentStore.LOCAL, runtime, platform.disk())));
+                                path,
+                                logConfig(),
+                                events,
+                                SegmentStore.LOCAL,
+                                runtime,
+                                platform.disk(),
+                                platform.memory())));
             } catch (LogDirectoryException e) {
                 if (!(e.getCause() instanceof IOException)) {
                     throw e; // not a disk failure: the directory is in use or has another format version

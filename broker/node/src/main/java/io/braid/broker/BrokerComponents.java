@@ -15,6 +15,7 @@ import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.SaslKeys;
@@ -26,10 +27,12 @@ import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.empty.EmptyTopics;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.move.CarriedState;
+import io.braid.broker.produce.codec.BatchDecompressor;
 import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.replication.PeerConnections;
@@ -42,6 +45,7 @@ import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.protocol.Principal;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -78,6 +82,9 @@ record BrokerComponents(
         CompletableFuture<CarriedState> carried = new CompletableFuture<>(); // Queues provide it before any log opens.
         MoveRole moves = list.add(new MoveRole(node, carried::join, network));
         LogCleaner cleaner = addCleaner(node, moves, list);
+        KeyIndexer keys = list.add(
+                new KeyIndexer(node.shards(), metadata::image, node.topicSettings(), BatchDecompressor::readCopy));
+        node.metrics().state().bindKeyIndexes(keys::totals);
         list.add(Component.closing(peers::close));
 
         // Services that requests use, and that therefore outlive the listeners.
@@ -92,11 +99,11 @@ record BrokerComponents(
 
         // Inputs. Images must stop before replication does, because they start fetches.
         TopicPrefetch prefetch = new TopicPrefetch(metadata::image, node.pools().topicReaders());
-        ReplicationRole replication =
-                list.add(new ReplicationRole(node, tls, prefetch.before(list.peerHandlers()), network));
+        ReplicationRole replication = list.add(new ReplicationRole(
+                node, tls, resources.descriptors().peers(), prefetch.before(list.peerHandlers()), network));
         ImageFollower follower = list.add(new ImageFollower(node.runtime(), node.shards(), list));
-        ClientListeners listeners =
-                list.add(new ClientListeners(node, data, queues.shares(), sasl.passwords(), prefetch));
+        ClientListeners listeners = list.add(
+                new ClientListeners(node, data, queues.shares(), sasl.passwords(), prefetch, resources.descriptors()));
         list.add(new LiveSettings(node, cleaner, listeners.connections()));
 
         // Watches and background work, which end while the listeners can still send their responses.
@@ -115,8 +122,7 @@ record BrokerComponents(
         NodeRuntime runtime = node.platform().runtime();
         NodeConfig config = node.config();
         SessionMetadata metadata = node.metadata();
-        DirectMemory memory = DirectMemory.of(config);
-        memory.log(config.values());
+        MemoryPlan memory = MemoryPlan.of(config.values());
         ClientMemory clients = ClientMemory.of(config, memory, node.heap());
         node.heap().track(HeapShares.Kind.METADATA, () -> metadata.image().footprint());
         return new BrokerContext(
@@ -173,11 +179,8 @@ record BrokerComponents(
     }
 
     private static ClientTelemetry telemetry(BrokerContext node) {
-        PushedMetrics pushed = new PushedMetrics(
-                node.values(),
-                Runtime.getRuntime().maxMemory(),
-                ClientMemory.isPerUser(node.config()),
-                node.runtime()::monotonicMs);
+        PushedMetrics pushed =
+                new PushedMetrics(node.memory(), ClientMemory.isPerUser(node.config()), node.runtime()::monotonicMs);
         ClientTelemetry telemetry = new ClientTelemetry(
                 node.runtime(),
                 node.values(),
@@ -229,6 +232,7 @@ record BrokerComponents(
                         node.topicSettings(),
                         node.logs(),
                         archive.reservedBytes(),
+                        node.heap().loan(MemoryShare.OFFSET_RESTORE),
                         backups),
                 node.shards(),
                 groups,
@@ -248,7 +252,7 @@ record BrokerComponents(
                         node.peers(),
                         linkLogins,
                         node.pools().background()),
-                node.memory().mirrorBytes()));
+                node.memory().bytes(MemoryShare.MIRROR_FETCHES)));
         list.add(new MirrorSampler(node.metadata(), mirroring, node.metrics().mirrors()));
     }
 
@@ -267,6 +271,7 @@ record BrokerComponents(
                 node.shards(),
                 node.peers(),
                 node.runtime()::monotonicMs,
+                node.heap().loan(MemoryShare.EMPTY_TOPICS),
                 node.config().topics().deleteEnabled()));
     }
 }

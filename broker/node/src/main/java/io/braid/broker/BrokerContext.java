@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
@@ -32,7 +33,7 @@ record BrokerContext(
         RequestPools pools,
         Registry schemas,
         HeapShares heap,
-        DirectMemory memory,
+        MemoryPlan memory,
         ClientMemory clients,
         NodeMetrics metrics) {
     int id() {
@@ -74,5 +75,13 @@ record BrokerContext(
     boolean hasLiveSession() {
         return metadata.session()
                 .isAcknowledgedWithin(Duration.ofMillis(config.quorum().sessionTimeoutMs()));
+    }
+
+    /** Returns whether a metadata version was the newest so recently that this broker's session cannot have timed out. */
+    boolean isRecent(long version) {
+        // The controllers fence a silent broker once its heartbeat is 1,250 ms overdue.
+        long recentMs = Math.min(
+                config.quorum().heartbeatIntervalMs() + 1_000, config.quorum().sessionTimeoutMs());
+        return metadata.session().wasCurrentWithin(version, recentMs);
     }
 }

@@ -82,16 +82,16 @@ final class BrokerRole implements AutoCloseable {
      *
      * @param connector connects to controllers that the metadata lists
      * @param clusterId the cluster that the local data belongs to, or an empty string if there is none yet
-     * @param cleanShutdownEpoch the broker epoch of the last run if it ended cleanly, or -1
+     * @param evidence shows the controllers whether the broker may stay in its ISRs
      */
     void register(
             BrokerSession.Storage storage,
             List<ControllerChannel> controllers,
             ControllerConnector connector,
             String clusterId,
-            long cleanShutdownEpoch)
+            RestartEvidence evidence)
             throws IOException {
-        SessionConfig defaults = SessionConfig.of(registration(cleanShutdownEpoch));
+        SessionConfig defaults = SessionConfig.of(registration(evidence));
         session = BrokerSession.start(
                 metadata.runtime(),
                 new SessionConfig(
@@ -236,7 +236,7 @@ final class BrokerRole implements AutoCloseable {
         }
     }
 
-    private Command.RegisterBroker registration(long cleanShutdownEpoch) throws IOException {
+    private Command.RegisterBroker registration(RestartEvidence evidence) throws IOException {
         List<Endpoint> endpoints = new ArrayList<>();
         List<Listener> advertised = config.listeners().advertised();
         for (int i = 0; i < advertised.size(); i++) {
@@ -248,12 +248,12 @@ final class BrokerRole implements AutoCloseable {
         return new Command.RegisterBroker(
                 config.node().nodeId(),
                 metadata.runtime().randomUuid(),
-                node.platform().bootId(),
+                evidence.witnessId(),
                 node.logs().directoryIds(),
                 endpoints,
                 config.node().rack(),
                 MetadataVersion.supported(),
-                cleanShutdownEpoch);
+                evidence.cleanShutdownEpoch());
     }
 
     private static void await(CompletableFuture<Void> step, String action) throws IOException, InterruptedException {

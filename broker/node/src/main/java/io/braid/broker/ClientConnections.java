@@ -4,65 +4,100 @@ import io.braid.broker.config.AddressLimit;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.NodeKeys;
 import io.braid.protocol.network.ConnectionQuota;
+import io.braid.protocol.network.DescriptorBudget;
+import io.braid.protocol.runtime.NameResolver;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Maintains the connection limits that all client listeners share. Thread-safe. */
 final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
 
-    private final Executor resolver;
-    private final ConnectionQuota quota = new ConnectionQuota(ConnectionQuota.Limits.NONE);
+    private final NameResolver names;
+    private final ConnectionQuota quota;
+    private final DescriptorBudget descriptors;
     private volatile ConfigValues values;
 
-    /**
-     * Resolves the host names in the initial limits before it returns.
-     *
-     * @param resolver resolves the host names in later updates
-     */
-    ClientConnections(ConfigValues values, Executor resolver) {
-        this.values = values;
-        this.resolver = resolver;
-        resolve();
+    // Guarded by this.
+    private ConfigValues applied;
+    private Map<InetAddress, Integer> overrides;
+    private int reportedTotal; // the last max.connections that was reported as lowered
+
+    /** Resolves the host names in the initial limits before it returns. */
+    ClientConnections(ConfigValues values, NameResolver names, DescriptorWatch watch) {
+        this.names = names;
+        this.quota = watch.clients();
+        this.descriptors = watch.budget();
+        limit(values).join();
+        watch.onSample(this::update);
     }
 
     ConnectionQuota quota() {
         return quota;
     }
 
-    /** Applies new limits as soon as their host names are resolved. */
-    void limit(ConfigValues newValues) {
+    /** Applies new limits as soon as their host names are resolved. Does not block. */
+    CompletableFuture<Void> limit(ConfigValues newValues) {
         values = newValues;
-        resolver.execute(this::resolve);
+        CompletableFuture<Map<InetAddress, Integer>> resolved = CompletableFuture.completedFuture(new HashMap<>());
+        for (AddressLimit limit : newValues.get(NodeKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
+            resolved = resolved.thenCombine(addressesOf(limit.host()), (all, addresses) -> {
+                addresses.forEach(address -> all.put(address, limit.connections()));
+                return all;
+            });
+        }
+        return resolved.thenAccept(ofAddress -> apply(newValues, ofAddress));
     }
 
-    /** Reads the current values under the lock, so that the last call always applies the newest limits. */
-    private synchronized void resolve() {
-        ConfigValues newest = values;
-        Map<InetAddress, Integer> ofAddress = new HashMap<>();
-        for (AddressLimit limit : newest.get(NodeKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES)) {
-            try {
-                for (InetAddress address : InetAddress.getAllByName(limit.host())) {
-                    ofAddress.put(address, limit.connections());
-                }
-            } catch (UnknownHostException e) {
-                LOG.warn(
-                        "event=host_unknown key={} host=\"{}\"",
-                        NodeKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES,
-                        limit.host());
-            }
+    private CompletableFuture<List<InetAddress>> addressesOf(String host) {
+        return names.resolve(host).exceptionally(unknown -> {
+            LOG.warn("event=host_unknown key={} host=\"{}\"", NodeKeys.MAX_CONNECTIONS_PER_IP_OVERRIDES, host);
+            return List.of();
+        });
+    }
+
+    private synchronized void apply(ConfigValues newest, Map<InetAddress, Integer> ofAddress) {
+        if (newest == values) { // otherwise a later update has replaced this one
+            applied = newest;
+            overrides = ofAddress;
+            update();
         }
-        int total = newest.get(NodeKeys.MAX_CONNECTIONS);
-        int perUser = newest.get(NodeKeys.MAX_CONNECTIONS_PER_USER);
+    }
+
+    /** Returns {@code max.connections}, or less if the file descriptors do not suffice. */
+    int effectiveLimit() {
+        return Math.min(quota.limits().total(), descriptors.clientLimit());
+    }
+
+    private synchronized void update() {
+        int total = applied.get(NodeKeys.MAX_CONNECTIONS);
+        int effective = Math.min(total, descriptors.clientLimit());
+        int perUser = applied.get(NodeKeys.MAX_CONNECTIONS_PER_USER);
         quota.limit(new ConnectionQuota.Limits(
                 total,
-                newest.get(NodeKeys.MAX_CONNECTIONS_PER_IP),
-                ofAddress,
-                perUser > 0 ? perUser : (int) Math.max(1, (long) total * ConnectionQuota.DEFAULT_USER_PERCENT / 100)));
+                applied.get(NodeKeys.MAX_CONNECTIONS_PER_IP),
+                overrides,
+                perUser > 0
+                        ? perUser
+                        : (int) Math.max(1, (long) effective * ConnectionQuota.DEFAULT_USER_PERCENT / 100)));
+        if (effective < total && total != reportedTotal && descriptors.limit() < Integer.MAX_VALUE) {
+            reportedTotal = total;
+            // Few machines allow the default, so only a value that somebody chose deserves a warning.
+            LOG.atLevel(applied.isSet(NodeKeys.MAX_CONNECTIONS.name()) ? Level.WARN : Level.INFO)
+                    .log(
+                            "event=max_connections_lowered configured={} effective={} descriptor_limit={} reason=\"the"
+                                    + " logs and other nodes need the remaining file descriptors; raise ulimit -n,"
+                                    + " LimitNOFILE or the container's ulimits to at least {}\"",
+                            total,
+                            effective,
+                            descriptors.limit(),
+                            descriptors.limitFor(total));
+        }
     }
 }

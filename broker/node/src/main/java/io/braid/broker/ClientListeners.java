@@ -19,6 +19,7 @@ import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.quota.ClientThrottle;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.LargeFrames;
@@ -59,14 +60,20 @@ final class ClientListeners implements Component {
     private RequestHandler chain;
 
     ClientListeners(
-            BrokerContext node, DataRole data, ShareFetchHandler shares, Passwords passwords, TopicPrefetch prefetch) {
+            BrokerContext node,
+            DataRole data,
+            ShareFetchHandler shares,
+            Passwords passwords,
+            TopicPrefetch prefetch,
+            DescriptorWatch descriptors) {
         this.node = node;
         this.data = data;
         this.shares = shares;
         this.passwords = passwords;
         this.prefetch = prefetch;
-        this.inFlight = new InFlightBytes(node.memory().requestBytes());
-        this.connections = new ClientConnections(node.values(), node.pools().background());
+        this.inFlight = new InFlightBytes(node.memory().bytes(MemoryShare.CLIENT_REQUESTS));
+        this.connections = new ClientConnections(node.values(), node.runtime().names(), descriptors);
+        node.metrics().gauges().bind(NodeGauges.Level.CONNECTIONS_LIMIT, connections::effectiveLimit);
         connections.quota().admit(data.quotas()::admits);
     }
 
@@ -100,7 +107,7 @@ final class ClientListeners implements Component {
                 node.metadata()::image,
                 node.authorizer(),
                 data.quotas(),
-                node.memory().requestBytes());
+                node.memory().bytes(MemoryShare.CLIENT_REQUESTS));
         chain = prefetch.before(responses.before(ListingQueue.before(new ChangeAudit(throttle))));
         Set<String> gateways = GatewayView.of(node.config()).listeners();
         NodeConfig.Network network = node.config().network();
@@ -152,7 +159,9 @@ final class ClientListeners implements Component {
                 shares,
                 security.cluster()
                         .options()
-                        .withMemory(new LargeFrames(node.memory().fetchBytes())),
+                        .withMemory(new LargeFrames(Math.min(
+                                node.memory().bytes(MemoryShare.GATEWAY_RESPONSES),
+                                node.memory().bytes(MemoryShare.FETCHED_RECORDS)))),
                 new Gateway.Settings(
                         node.values().get(GatewayKeys.HOLD_MS),
                         node.values().get(GatewayKeys.HOLD_MAX_BYTES),

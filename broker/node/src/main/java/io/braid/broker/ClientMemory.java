@@ -1,22 +1,18 @@
 package io.braid.broker;
 
-import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SslKeys;
 import io.braid.broker.handler.ResponseBudget;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ClientBudgets;
 import io.braid.protocol.network.SharedBudget;
 
 /**
  * The budgets that the clients of this node share. Each user's share is limited if any client listener authenticates.
- *
- * <p>The idle node uses 24 MiB of the heap, decompression 10%, and small caches, journals and buffers 16%. The rest is
- * a pool for state and messages. Requests, responses and HTTP bodies may each use 10% of the heap if the pool has room,
- * and always get 10% together. Setting {@code state.max.heap.percent} replaces the limit on state, even with one that
- * does not fit.
  *
  * @param messages the heap that decoded requests, responses and HTTP bodies share
  * @param sessionSlots the budget for the number of incremental fetch sessions
@@ -38,15 +34,14 @@ record ClientMemory(
                                 && !listener.get(SslKeys.CLIENT_AUTH).equals("none")));
     }
 
-    static ClientMemory of(NodeConfig config, DirectMemory direct, HeapShares heap) {
+    static ClientMemory of(NodeConfig config, MemoryPlan plan, HeapShares heap) {
         boolean perUser = isPerUser(config);
         SharedBudget frames = perUser // without per-user limits, the cap on bytes in flight is sufficient
-                ? new SharedBudget(NodeKeys.QUEUED_MAX_REQUEST_BYTES.name(), direct.requestBytes(), true)
+                ? new SharedBudget(
+                        NodeKeys.QUEUED_MAX_REQUEST_BYTES.name(), plan.bytes(MemoryShare.CLIENT_REQUESTS), true)
                 : SharedBudget.UNLIMITED;
         SharedBudget buffers = new SharedBudget(
-                MemoryKeys.RESPONSE_BUFFER_PERCENT.name(),
-                direct.totalBytes() / 100 * config.values().get(MemoryKeys.RESPONSE_BUFFER_PERCENT),
-                perUser);
+                MemoryKeys.RESPONSE_BUFFER_PERCENT.name(), plan.bytes(MemoryShare.UNSENT_RESPONSES), perUser);
         SharedBudget messages = new SharedBudget(MemoryKeys.STATE_HEAP_PERCENT.name(), heap::messageLimit, perUser);
         SharedBudget sessions = new SharedBudget(
                 MemoryKeys.FETCH_SESSION_HEAP_PERCENT.name(),
@@ -55,17 +50,15 @@ record ClientMemory(
         heap.trackMessages(messages::used);
         heap.track(HeapShares.Kind.FETCH_SESSIONS, sessions::used);
         return new ClientMemory(
-                new ClientBudgets(frames, part(messages, config, MemoryKeys.REQUEST_HEAP_PERCENT), buffers),
-                new ResponseBudget(part(messages, config, MemoryKeys.RESPONSE_HEAP_PERCENT), buffers),
+                new ClientBudgets(frames, part(messages, plan, MemoryShare.DECODED_REQUESTS), buffers),
+                new ResponseBudget(part(messages, plan, MemoryShare.LISTING_RESPONSES), buffers),
                 messages,
                 new SharedBudget(
                         NodeKeys.MAX_FETCH_SESSIONS.name(), config.requests().maxFetchSessions(), perUser),
                 sessions);
     }
 
-    private static SharedBudget part(SharedBudget pool, NodeConfig config, ConfigKey<Integer> heapPercent) {
-        return pool.part(
-                heapPercent.name(),
-                Runtime.getRuntime().maxMemory() / 100 * config.values().get(heapPercent));
+    private static SharedBudget part(SharedBudget pool, MemoryPlan plan, MemoryShare share) {
+        return pool.part(MemoryPlan.settings(share).get(0).name(), plan.bytes(share));
     }
 }

@@ -11,6 +11,7 @@ import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
+import io.braid.protocol.network.ConnectionQuota;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /** The controller in this process: a voter of the metadata quorum and its listener for brokers. Thread-safe. */
 final class ControllerRole implements AutoCloseable {
@@ -65,6 +67,7 @@ final class ControllerRole implements AutoCloseable {
             NodePlatform platform,
             HeapShares heap,
             ClusterTls.Ports tls,
+            ConnectionQuota connections,
             TopicStore topics,
             EventLoopGroup group,
             NetworkListener network,
@@ -76,7 +79,9 @@ final class ControllerRole implements AutoCloseable {
         QuorumController controller = QuorumController.start(
                 new QuorumController.Settings(
                         raft(config, MetadataStorage.controllerDirectory(config), tls.raft()),
-                        tls.controllers().secured(ServerConfig.of("CONTROLLER", at.host(), at.port())),
+                        tls.controllers()
+                                .secured(ServerConfig.of("CONTROLLER", at.host(), at.port()))
+                                .withConnections(connections),
                         service(runtime, config, heap),
                         Duration.ofSeconds(READY_TIMEOUT_S),
                         tls.controllers().options(),
@@ -92,6 +97,11 @@ final class ControllerRole implements AutoCloseable {
                 });
         tools.serve(controller);
         return new ControllerRole(controller, stopped);
+    }
+
+    /** Lets the brokers include this node's certificates in their health reports. */
+    void reportCertificateExpiry(LongSupplier expiryMs) {
+        controller.reportCertificateExpiry(expiryMs);
     }
 
     /** Waits until the cluster exists. On the very first start, the first elected leader creates it. */

@@ -54,7 +54,7 @@ final class CoordinatorRole implements Component {
 
     CoordinatorRole(BrokerContext node, HighWatermarks ofPeers) {
         this.node = node;
-        memory = CoordinatorMemory.of(node.values(), Runtime.getRuntime().maxMemory());
+        memory = CoordinatorMemory.of(node.memory());
         node.heap().track(HeapShares.Kind.COORDINATORS, memory::usedBytes);
         memory.limitTo(() -> node.heap().limit(HeapShares.Kind.COORDINATORS));
         producerIds = new ProducerIds(node.id(), node.metadata());

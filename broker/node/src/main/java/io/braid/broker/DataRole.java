@@ -6,6 +6,9 @@ import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.http.cluster.RecentTraffic;
+import io.braid.broker.keyread.LastRecordSearch;
+import io.braid.broker.keyread.LeaderProof;
+import io.braid.broker.keyread.ReadKeysHandler;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
@@ -28,6 +31,8 @@ import io.braid.broker.scan.ScanService;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.SharedBudget;
 import io.braid.protocol.page.PageApis;
@@ -66,6 +71,8 @@ final class DataRole implements Component {
                         node.metrics().requests()::onSchemaRejection)),
                 node.authorizer(),
                 node.pools().checkers(),
+                (topic, partition, key) ->
+                        LastRecordSearch.of(node.runtime(), node.pools().readers(), topic, partition, key),
                 node.metrics().traffic(),
                 node.clients().responses());
         fetch = new FetchHandler(
@@ -80,7 +87,7 @@ final class DataRole implements Component {
                         node.clients().sessionSlots(),
                         node.clients().sessionHeap(),
                         MAX_FETCH_WAIT_MS,
-                        node.memory().fetchBytes()),
+                        node.memory().bytes(MemoryShare.FETCHED_RECORDS)),
                 node.metrics().traffic(),
                 node.authorizer(),
                 quotas::readQuota);
@@ -134,6 +141,10 @@ final class DataRole implements Component {
         table.vendor(ScanApis.api(ScanApis.SCAN_FETCH), scan)
                 .vendor(ScanApis.api(ScanApis.LOCATE_OFFSETS), new LocateOffsetsHandler(scans))
                 .vendor(ScanApis.api(ScanApis.LIST_MATCHES), new ListMatchesHandler(scans));
+        LeaderProof leadership = new LeaderProof(node::isRecent, node.shards()::confirmLeader);
+        table.vendor(
+                KeyApis.api(KeyApis.READ_KEYS),
+                new ReadKeysHandler(node.id(), scans, leadership, node.topicSettings()::of));
         table.kafka(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasHandler(node.metadata()))
                 .vendor(
                         PageApis.api(PageApis.QUOTAS),

@@ -6,12 +6,12 @@ import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SchemaRegistryKeys;
 import io.braid.broker.config.SslKeys;
 import io.braid.broker.gateway.Gateway;
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.access.AclRoutes;
 import io.braid.broker.http.access.QuotaRoutes;
 import io.braid.broker.http.access.UserRoutes;
@@ -40,6 +40,7 @@ import io.braid.broker.metrics.TrafficHistory;
 import io.braid.broker.schema.HttpTransport;
 import io.braid.broker.schema.RegistryConfig;
 import io.braid.broker.schema.SchemaRegistry;
+import io.braid.protocol.memory.MemoryShare;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -97,8 +98,7 @@ final class HttpInterface {
     }
 
     private static long memoryBytes(NodeConfig config) {
-        long share = Runtime.getRuntime().maxMemory() / 100 * config.values().get(NodeKeys.HTTP_MEMORY_PERCENT);
-        return Math.max(HttpLimits.MIN_MEMORY_BYTES, share);
+        return MemoryPlan.of(config.values()).bytes(MemoryShare.HTTP_BODIES);
     }
 
     static List<Route> routes(

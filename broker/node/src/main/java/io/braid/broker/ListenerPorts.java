@@ -5,6 +5,7 @@ import io.braid.broker.config.HostPort;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
+import io.braid.log.disk.SystemError;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
@@ -87,15 +88,16 @@ final class ListenerPorts implements AutoCloseable {
     }
 
     private String reason(HostPort address, Exception failure) {
-        String message = String.valueOf(failure.getMessage());
         if (address.toBind().isUnresolved()) {
             return "no such host";
         }
-        if (message.contains("already in use")) {
+        if (SystemError.ADDRESS_IN_USE.matches(failure)) {
             inUse = true;
             return "in use by another process";
         }
-        return message.contains("assign requested address") ? "not an address of this machine" : message;
+        return SystemError.ADDRESS_NOT_AVAILABLE.matches(failure)
+                ? "not an address of this machine"
+                : String.valueOf(failure.getMessage());
     }
 
     private String remedy(NodeConfig config) {

@@ -45,6 +45,6 @@ final class LiveSettings implements Component {
                 .withTimes(values.get(NodeKeys.LOG_FLUSH_INTERVAL_MS), values.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS)));
         cleaner.reconfigure(CleanerConfig.of(values));
         node.pools().resizeReaders(values.get(NodeKeys.IO_THREADS));
-        connections.limit(values);
+        var unused = connections.limit(values);
     }
 }

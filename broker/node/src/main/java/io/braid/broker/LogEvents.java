@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.metrics.LogMetrics;
 import io.braid.log.config.LogListener;
 import java.nio.file.Path;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,17 @@ final class LogEvents implements LogListener {
     @Override
     public void onSegmentsScanned(int shard, long bytes, long deadBytes) {
         metrics.onSegmentsScanned(shard, bytes, deadBytes);
+    }
+
+    @Override
+    public void onKeyIndexDiscarded(int shard, String reason) {
+        LOG.warn("event=key_index_discarded shard={} reason=\"{}\"", shard, reason);
+        metrics.onKeyIndexDiscarded(shard, reason);
+    }
+
+    @Override
+    public void onKeyIndexProgress(int shard, Uuid topicId, int percent) {
+        LOG.info("event=key_index_progress shard={} topic_id={} percent={}", shard, topicId, percent);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.braid.broker;
 
 import io.braid.broker.config.MemoryKeys;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.QuorumKeys;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.MetadataCopy;
@@ -66,6 +68,6 @@ final class MetadataStorage {
     private static TopicStore.Settings settings(NodeConfig config) {
         return new TopicStore.Settings(
                 config.values().get(MemoryKeys.TOPIC_FLUSH_COUNT),
-                MemoryKeys.topicCacheBytes(config.values(), Runtime.getRuntime().maxMemory()));
+                MemoryPlan.of(config.values()).bytes(MemoryShare.TOPIC_CACHE));
     }
 }

@@ -15,6 +15,7 @@ import io.braid.controller.Command;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.protocol.memory.MemoryShare;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class MoveRole implements MoveEnvironment, Component {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_CHUNK_BYTES = 2 << 20;
-    /** Chunks are on the heap, and may use this fraction of it. */
-    private static final int HEAP_DIVISOR = 64;
 
     private final BrokerContext node;
     private final Supplier<CarriedState> carried;
@@ -43,7 +42,7 @@ final class MoveRole implements MoveEnvironment, Component {
     private final MoveWork work = new MoveWork();
     private final Throttle all = new Throttle(Long.MAX_VALUE);
     private final Throttle named = new Throttle(Long.MAX_VALUE, Optional.of(all));
-    private final AtomicLong freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    private final AtomicLong freeBytes = new AtomicLong(MemoryShare.PARTITION_MOVES.bytes());
 
     MoveRole(BrokerContext node, Supplier<CarriedState> carried, Executor responses) {
         this.node = node;

@@ -5,13 +5,13 @@ import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.DiskDriver;
+import io.braid.log.disk.SharedMemory;
+import io.braid.log.disk.TmpfsMemory;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.RaftMember;
-import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
  *
  * @param files the file system of {@code log.dirs} and {@code metadata.log.dir}
  * @param disk the driver for that file system
- * @param bootId an id that changes whenever the machine loses its page cache, or an empty string if it is unknown
+ * @param memory keeps the ends of the logs for the next process
  * @param stores opens the store of {@code remote.storage.url}, which the node closes
  * @param logSizes adjusts the initial settings of the logs, so that a simulation can go below the configurable minimums
  * @param raft starts a controller's member of the metadata quorum
@@ -30,25 +30,19 @@ public record NodePlatform(
         NodeRuntime runtime,
         FileSystem files,
         DiskDriver disk,
-        String bootId,
+        SharedMemory memory,
         Function<RemoteStorageSettings, ObjectStore> stores,
         UnaryOperator<LogConfig> logSizes,
-        RaftMember.Factory raft) {
+        RaftMember.Factory raft,
+        DescriptorTable descriptors) {
     /** The platform of a real node. */
     public static final NodePlatform SYSTEM = new NodePlatform(
             NodeRuntime.SYSTEM,
             FileSystems.getDefault(),
             LogDirectory.SYSTEM_DRIVER,
-            systemBootId(),
+            TmpfsMemory.in(Path.of("/dev/shm")),
             ObjectStores::open,
             UnaryOperator.identity(),
-            RaftMember.RATIS);
-
-    private static String systemBootId() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).trim();
-        } catch (IOException e) {
-            return "";
-        }
-    }
+            RaftMember.RATIS,
+            DescriptorTable.SYSTEM);
 }

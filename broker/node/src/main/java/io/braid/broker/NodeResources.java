@@ -26,5 +26,6 @@ record NodeResources(
         LogConfig logConfig,
         ArchiveRole archive,
         List<ReservedPort> ports,
+        DescriptorWatch descriptors,
         EventLoopGroup network,
         QuorumNode.FatalListener fatal) {}

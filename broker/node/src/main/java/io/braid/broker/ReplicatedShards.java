@@ -71,9 +71,11 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
     private static void snapshot(SharedLog log, boolean forMove, SnapshotSource.SnapshotCallback found) {
         try {
             Optional<LogSnapshot> snapshot = forMove ? log.snapshotForMove() : Optional.of(log.snapshot());
-            snapshot.ifPresentOrElse(
-                    found::found,
-                    () -> found.failed(Errors.OFFSET_NOT_AVAILABLE, "the leader is verifying the shard's archive"));
+            snapshot.map(log.keyIndex()::addTo)
+                    .ifPresentOrElse(
+                            found::found,
+                            () -> found.failed(
+                                    Errors.OFFSET_NOT_AVAILABLE, "the leader is verifying the shard's archive"));
         } catch (RuntimeException e) {
             found.failed(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
         }

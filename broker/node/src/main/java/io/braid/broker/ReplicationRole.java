@@ -13,6 +13,8 @@ import io.braid.broker.shard.FollowListener;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
+import io.braid.protocol.memory.MemoryShare;
+import io.braid.protocol.network.ConnectionQuota;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolServer;
@@ -59,7 +61,12 @@ final class ReplicationRole implements Component {
      *
      * @param others handles the inter-broker APIs that are not part of replication
      */
-    ReplicationRole(BrokerContext node, ClusterTls tls, RequestHandler others, EventLoopGroup group)
+    ReplicationRole(
+            BrokerContext node,
+            ClusterTls tls,
+            ConnectionQuota connections,
+            RequestHandler others,
+            EventLoopGroup group)
             throws IOException {
         this.config = node.config();
         // Shards may still respond to followers after shutdown, when their connections are closed.
@@ -85,13 +92,15 @@ final class ReplicationRole implements Component {
                         settings.fetchMaxBytes(),
                         settings.fetchWaitMaxMs(),
                         settings.copying(),
-                        tls.options().withMemory(new LargeFrames(node.memory().followedBytes()))),
+                        tls.options()
+                                .withMemory(new LargeFrames(node.memory().bytes(MemoryShare.REPLICATION_RESPONSES)))),
                 replicated,
                 replicated,
                 node.metadata(),
                 group);
         HostPort at = config.listeners().interBroker();
-        ServerConfig defaults = tls.secured(ServerConfig.of(ReplicationApis.LISTENER, at.host(), at.port()));
+        ServerConfig defaults = tls.secured(ServerConfig.of(ReplicationApis.LISTENER, at.host(), at.port()))
+                .withConnections(connections);
         this.server = ProtocolServer.bind(
                 defaults.withMaxFrameBytes(
                                 Math.max(
@@ -102,7 +111,7 @@ final class ReplicationRole implements Component {
                                 MAX_REQUESTS_IN_FLIGHT,
                                 defaults.maxInFlightBytes(),
                                 MAX_UNSENT_BYTES,
-                                new InFlightBytes(node.memory().replicationBytes())),
+                                new InFlightBytes(node.memory().bytes(MemoryShare.PEER_REQUESTS))),
                 ReplicationApis.CATALOG,
                 group,
                 context -> (context.apiKey() == ReplicationApis.FETCH_METADATA ? others : gate).handle(context),

@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.component.Component;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
+import io.braid.protocol.memory.Parallelism;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -37,7 +38,7 @@ record RequestPools(
                     readers.execute(read);
                 },
                 pool(runtime, "braid-topic-reader", Math.max(2, readerThreads)),
-                pool(runtime, "braid-check", Math.max(2, Runtime.getRuntime().availableProcessors())),
+                pool(runtime, "braid-check", Math.max(2, Parallelism.ofProcess().threads())),
                 pool(runtime, "braid-admin", 2),
                 pool(runtime, "braid-offsets", 2),
                 pool(runtime, "braid-telemetry", 1));

@@ -13,6 +13,7 @@ import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.config.LogFormats;
+import io.braid.protocol.memory.Parallelism;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.QuorumNode;
 import java.io.IOException;
@@ -87,7 +88,7 @@ final class ShardRole implements Component {
         return node.values().isSet(NodeKeys.RECOVERY_THREADS.name())
                 ? node.config().log().recoveryThreadsPerDirectory()
                         * node.config().log().directories().size()
-                : Runtime.getRuntime().availableProcessors();
+                : Parallelism.ofProcess().threads();
     }
 
     /** Warms up the append path while the first client is still fetching metadata. */

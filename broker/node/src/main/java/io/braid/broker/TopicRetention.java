@@ -88,7 +88,7 @@ final class TopicRetention implements RetentionPolicy {
         return image.peekTopic(id).map(topic -> {
             TopicSettings found =
                     settings.of(image, topic); // A coordinator must be able to load its state while the store is down.
-            return topic.internal()
+            return topic.internal() && !topic.isStaged()
                     ? LocalRetention.UNLIMITED
                     : new LocalRetention(found.localRetentionMs(), found.localRetentionBytes());
         });

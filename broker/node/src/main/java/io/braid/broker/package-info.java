@@ -37,9 +37,15 @@
  *   braid-backup-verify,
  *   braid-backup-transfer
  * braid-restore,              Only while in use           Running and planning restores of topics and shards
- *   braid-restore-request
+ *   braid-restore-request,
+ *   braid-restore-reader
+ * braid-s3-credentials        0 or 1 per S3 store         Obtaining credentials from the AWS SDK's providers
  * braid-empty-topics          0 or 1                      Deleting empty topics
  * braid-timers                1                           Periodic tasks, such as free-space checks and retention
+ * braid-descriptors           1                           Counting file descriptors for the connection limits
+ * braid-resolver              One per host name that is   Name lookups
+ *                               being resolved, up to 256
+ * braid-memory                1 per server process        Resizing the heap
  * runtime-timeouts            1 per process               Timeouts and delays of futures
  * braid-recovery              1, plus one per processor   Log recovery
  *                               at startup, unless

@@ -51,7 +51,8 @@ class ArchitectureTest {
      */
     private static final List<List<String>> LOG_LAYERS = List.of(
             List.of("disk", "store"),
-            List.of("rows", "state", "remote"),
+            List.of("state", "remote"),
+            List.of("rows"),
             List.of("config"),
             List.of("table", "files"),
             List.of("index", "entry"),
@@ -61,6 +62,7 @@ class ArchitectureTest {
             List.of("compact"),
             List.of("merge"),
             List.of("recovery", "copy", "archive"),
+            List.of("keys"),
             List.of("inspect", ""),
             List.of("salvage"));
 
@@ -287,6 +289,8 @@ class ArchitectureTest {
                     "ShardQueueIo",
                     "QueueId",
                     "ShardLogDirs",
+                    "PartitionRead",
+                    "ReadPlan",
                     // These translate the numbers that they find in a log.
                     "LogScan",
                     "ScanOutcomes",
@@ -315,10 +319,16 @@ class ArchitectureTest {
                     .or(uses(PartitionAppend.class, "<init>"))
                     .or(uses(PartitionCopy.class, "<init>")));
 
-    /** Other classes use {@code LeaderSnapshots}, which also reads views. A view has no producers to describe. */
+    /** Other classes use {@code LeaderSnapshots}, which also reads views. A view has no producers, staged records or key index. */
     @ArchTest
     static final ArchRule onlyClassesThatHandleViewsReadStoredRecords = noClasses()
-            .that(not(named(Set.of("LeaderSnapshots", "PartitionSource", "QueueReads", "DescribeProducersHandler"))))
+            .that(not(named(Set.of(
+                    "LeaderSnapshots",
+                    "PartitionSource",
+                    "QueueReads",
+                    "DescribeProducersHandler",
+                    "StagedReads",
+                    "PartitionRead"))))
             .should()
             .accessTargetWhere(uses(ResolvedPartition.class, "takeStored"));
 

@@ -26,7 +26,8 @@ class FileAccessTest {
     private static final String ADAPTERS = String.join(
             "|",
             // The operating system and Chronicle Queue.
-            "NodePlatform|LogDirectory|NativeDriver|FileMapping|ChronicleDocuments|SegmentCycle",
+            "NodePlatform|LogDirectory|NativeDriver|CLibrary|SystemError|FileMapping|ChronicleDocuments|SegmentCycle",
+            "TmpfsMemory",
             // Ratis.
             "Ratis.*|RaftSetup|MetadataFiles|SnapshotStorage",
             // The parsers of the configuration.

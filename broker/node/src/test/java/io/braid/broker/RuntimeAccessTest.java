@@ -13,7 +13,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
-/** Checks that a node gets its time, threads, randomness and sockets only from the runtime that it receives. */
+/**
+ * Checks that a node gets its time, threads, randomness, sockets and name lookups only from the runtime that it receives, and its
+ * budgets only from the table of shares.
+ */
 @AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
 class RuntimeAccessTest {
     private static final String ADAPTERS = String.join(
@@ -23,7 +26,7 @@ class RuntimeAccessTest {
             // Ratis, behind RaftMember.
             "LeaderLoss|SilentLeader|Succession|LogWriterWakeup|MemberWatch|NewVoterUnblocker|RepeatingGrpc|SilentVoters|SnapshotStorage",
             // The implementations of ObjectStore.
-            "S3Requests|DeadlineHttpClient|DirectoryStore|MemoryStore",
+            "S3Requests|S3Credentials|DeadlineHttpClient|DirectoryStore|MemoryStore",
             // Certificates, which the TLS library checks against the real clock.
             "CertificateFlaw|CertificateAuthority",
             // Kafka's admin client and the JDK's HTTP client.
@@ -33,6 +36,10 @@ class RuntimeAccessTest {
 
     /** The platform of a real node, and the defaults for tools that open logs without a node. */
     private static final String ENTRY_POINTS = "NodePlatform|StartChecks|LogDirectory|LogFiles|RemoteStorage";
+
+    /** These resolve a node's own addresses on the thread that starts it, or parse an IP address. */
+    private static final String LOOKUPS_AT_STARTUP =
+            "HostPort|ServerConfig|KafkaAddresses|ControllerDiscovery|CertificateAuthority";
 
     @ArchTest
     static final ArchRule nodesReceiveTheirClock = forbid(
@@ -73,6 +80,38 @@ class RuntimeAccessTest {
             "java.net.(\\w*Socket.<init>|URL.open|http.HttpClient)",
             "java.nio.channels.((\\w*SocketChannel|DatagramChannel|Selector).open|spi.SelectorProvider.provider)",
             "io.netty[\\w.]+(Bootstrap.channel\\(|SocketChannel.<init>)");
+
+    /** Name lookups block for many seconds, and Netty runs those of its bootstraps on the event loop. */
+    @ArchTest
+    static final ArchRule onlyTheResolverLooksUpNames = forbid(
+            "NameResolver|" + LOOKUPS_AT_STARTUP,
+            "java.net.Inet[46]?Address.(getByName|getAllByName|getLocalHost|get(Canonical)?HostName)",
+            "java.net.InetSocketAddress.(<init>\\(java.lang.String|getHostName)",
+            "java.net.Socket.<init>\\(java.lang.String",
+            "java.net.URL.(equals|hashCode)",
+            "io.netty.bootstrap.\\w+.(connect|bind|remoteAddress|localAddress)\\(java.lang.String",
+            "io.netty.(resolver|util.internal.SocketUtils)");
+
+    @ArchTest
+    static final ArchRule onlyProtocolClientConnects = forbid("ProtocolClient", "io.netty.bootstrap.Bootstrap.<init>");
+
+    @ArchTest
+    static final ArchRule onlyTheTableOfSharesReadsMemoryLimits = forbid(
+            "MemoryShare",
+            "java.lang.Runtime.(max|total|free)Memory",
+            "java.lang.management.MemoryUsage.getMax",
+            "com.sun.management.OperatingSystemMXBean.get\\w+MemorySize",
+            "[\\w.]+.(maxDirectMemory|estimateMaxDirectMemory)\\(");
+
+    @ArchTest
+    static final ArchRule threadsPerCoreMustFitIntoMemory =
+            forbid("Parallelism", "java.lang.Runtime.availableProcessors");
+
+    @ArchTest
+    static final ArchRule budgetsComeFromNamedShares = forbid(
+            "MemoryShare|MemoryPlan|MemoryReport",
+            "io.braid.protocol.memory.MemoryShare.(heap|direct)Bytes",
+            "io.braid.broker.config.MemoryPlan.(heap|direct)Bytes");
 
     @ArchTest
     static final ArchRule onlyEntryPointsSelectTheSystemRuntime =

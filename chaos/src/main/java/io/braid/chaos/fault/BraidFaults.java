@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -145,7 +146,9 @@ public final class BraidFaults {
     private void shiftClock(Step step) {
         double share = step.chance() / (double) Integer.MAX_VALUE;
         long offsetMs = NodeClocks.MAX_AHEAD_MS - (long) (share * share * NodeClocks.MAX_SKEW_MS);
-        log.note(step, String.format("setting the clock offset of node %d to %+d ms", step.node(), offsetMs));
+        log.note(
+                step,
+                String.format(Locale.ROOT, "setting the clock offset of node %d to %+d ms", step.node(), offsetMs));
         clocks.orElseThrow().set(step.node(), offsetMs);
     }
 

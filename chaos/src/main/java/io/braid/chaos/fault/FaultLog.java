@@ -3,6 +3,7 @@ package io.braid.chaos.fault;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -33,7 +34,7 @@ public final class FaultLog {
 
     public void note(String description) {
         history.note(Op.Note.Kind.FAULT, process, description);
-        log.accept(String.format("%7.1f s  %s", history.nowMs() / 1000.0, description));
+        log.accept(String.format(Locale.ROOT, "%7.1f s  %s", history.nowMs() / 1000.0, description));
     }
 
     /** Records that the cluster did not recover, which is an anomaly. */

@@ -1,5 +1,7 @@
 package io.braid.chaos.fault;
 
+import java.util.Locale;
+
 /**
  * One fault in a schedule.
  *
@@ -17,6 +19,7 @@ public record Step(long atMs, long durationMs, Fault fault, int node, int other,
     @Override
     public String toString() {
         return String.format(
+                Locale.ROOT,
                 "%7.1f s  %-16s node %d%s for %.1f s",
                 atMs / 1000.0,
                 fault.text(),

@@ -6,6 +6,7 @@ import io.braid.chaos.history.HistoryFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -279,8 +280,14 @@ class MixCheckerTest {
     /** A write to partition 0 that takes 10 ms. */
     private static String write(int value, String topic, long startMs, String outcome, long offset, String... more) {
         List<String> fields = new ArrayList<>(List.of(more));
-        fields.add("'v':'1.%d','topic':'%s','k':0,'s':%d,'r':'%s','o':%d"
-                .formatted(value, topic, startMs, outcome, offset));
+        fields.add(String.format(
+                Locale.ROOT,
+                "'v':'1.%d','topic':'%s','k':0,'s':%d,'r':'%s','o':%d",
+                value,
+                topic,
+                startMs,
+                outcome,
+                offset));
         return event(startMs + 10, "w", "write", String.join(",", fields));
     }
 
@@ -318,14 +325,15 @@ class MixCheckerTest {
                 atMs,
                 process,
                 "read",
-                "'source':'view','k':0,'isolation':'%s','from':%d,'to':%d,'o':%s,'v':%s,'origin':%s"
-                        .formatted(
-                                committed ? "read_committed" : "read_uncommitted",
-                                from,
-                                to,
-                                list(records, parts -> parts[0]),
-                                list(records, parts -> "'1." + parts[1] + "'"),
-                                list(records, parts -> "'" + parts[2] + "-0@" + parts[3] + "'")));
+                String.format(
+                        Locale.ROOT,
+                        "'source':'view','k':0,'isolation':'%s','from':%d,'to':%d,'o':%s,'v':%s,'origin':%s",
+                        committed ? "read_committed" : "read_uncommitted",
+                        from,
+                        to,
+                        list(records, parts -> parts[0]),
+                        list(records, parts -> "'1." + parts[1] + "'"),
+                        list(records, parts -> "'" + parts[2] + "-0@" + parts[3] + "'")));
     }
 
     private static String list(String[] records, Function<String[], String> field) {

@@ -4,6 +4,7 @@ import io.braid.client.MemberOffsets;
 import io.braid.client.routing.RoutingTable;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -108,6 +109,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     private final PollDelivery<K, V> polling;
     private final Waits waits;
     private final LogOffsets logs;
+    private final KeyHistories<K, V> histories;
     private volatile PushDelivery<K, V> push; // null unless a handler is registered
 
     Consumer(ConsumerBuilder<K, V> builder) {
@@ -120,6 +122,7 @@ public final class Consumer<K, V> implements AutoCloseable {
                 parts, new Puller<>(parts.shared, parts.config, keys, values, parts::wakeLoop), interceptors);
         waits = new Waits(parts);
         logs = new LogOffsets(parts, waits);
+        histories = new KeyHistories<>(parts, waits, keys, values);
     }
 
     /**
@@ -454,6 +457,45 @@ public final class Consumer<K, V> implements AutoCloseable {
         parts.checkMayWait();
         parts.checkGroup();
         return waits.await(parts.commits.committed(PartitionSet.of(partitions)));
+    }
+
+    // ---- reads by key
+
+    /**
+     * Returns a page of the committed records of a key, from a Braid topic with {@code key.index=true}. Blocks for up to
+     * {@code apiTimeout}, and meanwhile retries through leader changes and waits for an index that is being built. The read
+     * needs no assignment or group, changes no position, bypasses interceptors, and never returns aborted records. The
+     * consumer keeps tracking the topic's metadata afterward.
+     *
+     * @param key the serialized key, which may be empty
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException if the topic has no key index
+     * @throws org.apache.kafka.common.errors.UnknownTopicOrPartitionException if the topic does not exist
+     * @throws org.apache.kafka.common.errors.InconsistentTopicIdException if the position belongs to another topic, such
+     *     as a deleted one with the same name
+     * @throws org.apache.kafka.common.errors.UnsupportedVersionException if the broker is Kafka, or Braid before 0.5.0
+     * @throws IllegalArgumentException if the position is malformed or belongs to another key
+     * @throws UnreadableRecordException if a deserializer fails
+     * @throws TimeoutException if the records are not available in time; it is safe to retry, as after any ApiException
+     * @throws IllegalStateException if the consumer is closed, or if called on the client's event loop
+     */
+    public KeyHistory<K, V> history(String topic, byte[] key, HistoryOptions options) {
+        return histories.history(topic, key, options);
+    }
+
+    /**
+     * Returns the newest {@code count} records of a key, oldest first, whatever their size. A backward read from the
+     * result's position returns the earlier ones. Blocks and throws like {@link #history}.
+     */
+    public KeyHistory<K, V> last(String topic, byte[] key, int count) {
+        return histories.last(topic, key, count);
+    }
+
+    /**
+     * Like {@link #last} with a count of 1, for any number of keys. The result has the order of the keys. It is not a
+     * snapshot: each key is read at some time during the call.
+     */
+    public List<KeyHistory<K, V>> latest(String topic, List<byte[]> serializedKeys) {
+        return histories.latest(topic, serializedKeys);
     }
 
     // ---- metadata and log offsets

@@ -7,12 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a package or type that is public only because Braid's modules share it. Do not use it in applications: members added since
+ * Marks a package, type or method that is public only because Braid's modules share it. Do not use it in applications: members added since
  * release 0.2.0 may change or disappear in any release.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.PACKAGE, ElementType.TYPE})
+@Target({ElementType.PACKAGE, ElementType.TYPE, ElementType.METHOD})
 public @interface Internal {
     /** The types of an internal package that are supported API, together with their nested types. */
     Class<?>[] except() default {};

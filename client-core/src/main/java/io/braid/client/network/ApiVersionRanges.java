@@ -3,6 +3,7 @@ package io.braid.client.network;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.BraidIdentity;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
@@ -16,7 +17,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** The API versions that both a broker and this client support, and the cluster's feature levels. Immutable. */
 public final class ApiVersionRanges {
     /** The requests that a client may send. */
-    static final ApiCatalog CATALOG = PageApis.addTo(WatchApi.addTo(ScanApis.addTo(ApiCatalog.builder())))
+    static final ApiCatalog CATALOG = PageApis.addTo(
+                    WatchApi.addTo(ScanApis.addTo(KeyApis.addTo(ApiCatalog.builder()))))
             .kafka(ApiKeys.API_VERSIONS)
             .kafka(ApiKeys.METADATA)
             .kafka(ApiKeys.DESCRIBE_TOPIC_PARTITIONS)

@@ -33,6 +33,15 @@ public final class BrokerLinks {
         this.listener = listener;
     }
 
+    /** Creates another empty set of links on the same event loop. */
+    public BrokerLinks(BrokerLinks other, BrokerLink.Listener listener) {
+        this.config = other.config;
+        this.eventLoop = other.eventLoop;
+        this.connector = other.connector;
+        this.random = other.random;
+        this.listener = listener;
+    }
+
     public EventLoop eventLoop() {
         return eventLoop;
     }

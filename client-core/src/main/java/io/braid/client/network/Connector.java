@@ -6,6 +6,7 @@ import io.braid.protocol.network.ProtocolClient;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -94,6 +95,7 @@ final class Connector {
     CompletableFuture<Throwable> explain(String host, int port, Throwable failure) {
         if (failure instanceof AuthenticationException
                 || hasCause(failure, SocketException.class)
+                || hasCause(failure, UnknownHostException.class)
                 || isTimeout(failure)) {
             // The cause is already clear, or there is no listener to probe.
             return CompletableFuture.completedFuture(failure);

@@ -1,5 +1,6 @@
 package io.braid.client.routing;
 
+import io.braid.protocol.keys.KeyPlacement;
 import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 
@@ -17,7 +18,11 @@ public final class ListedTopic extends TopicRoute {
      * @param epochs the leader epoch of each partition, or -1 if unknown
      */
     public ListedTopic(String name, Uuid id, int[] leaders, int[] epochs) {
-        super(name, id, leaders.length);
+        this(name, id, KeyPlacement.unrestricted(leaders.length), leaders, epochs);
+    }
+
+    ListedTopic(String name, Uuid id, KeyPlacement keys, int[] leaders, int[] epochs) {
+        super(name, id, keys);
         if (epochs.length != leaders.length) {
             throw new IllegalArgumentException("each partition needs a leader and an epoch, but there are "
                     + leaders.length + " leaders and " + epochs.length + " epochs");
@@ -34,7 +39,9 @@ public final class ListedTopic extends TopicRoute {
         ListedTopic merged = this;
         for (int p = 0; p < Math.min(leaders.length, listed.leaders.length); p++) {
             if (listed.epochs[p] > merged.epochs[p] && merged.epochs[p] >= 0) {
-                merged = merged == this ? new ListedTopic(name(), id(), leaders.clone(), epochs.clone()) : merged;
+                merged = merged == this
+                        ? new ListedTopic(name(), id(), keyPlacement(), leaders.clone(), epochs.clone())
+                        : merged;
                 merged.leaders[p] = listed.leaders[p];
                 merged.epochs[p] = listed.epochs[p];
             }
@@ -51,7 +58,7 @@ public final class ListedTopic extends TopicRoute {
         int[] newEpochs = epochs.clone();
         newLeaders[partition] = leader;
         newEpochs[partition] = leaderEpoch;
-        return new ListedTopic(name(), id(), newLeaders, newEpochs);
+        return new ListedTopic(name(), id(), keyPlacement(), newLeaders, newEpochs);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.braid.client.routing;
 
+import io.braid.protocol.keys.KeyPlacement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,12 @@ public final class PlacedTopic extends TopicRoute {
      * @param rules sorted by first partition, starting at 0
      */
     public PlacedTopic(String name, Uuid id, int partitionCount, List<Rule> rules) {
-        super(name, id, partitionCount);
+        this(name, id, KeyPlacement.unrestricted(partitionCount), rules);
+    }
+
+    /** Like the other constructor, for a topic that may have {@code key.partitioner}. */
+    public PlacedTopic(String name, Uuid id, KeyPlacement keys, List<Rule> rules) {
+        super(name, id, keys);
         if (rules.isEmpty() || rules.get(0).from() != 0) {
             throw new IllegalArgumentException("the placements of topic " + name + " do not start at partition 0");
         }

@@ -1,5 +1,8 @@
 package io.braid.client.routing;
 
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyPlacementTag;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +59,10 @@ public final class RoutingNews {
                 topics.add(new PlacedTopic(
                         topic.name(),
                         topic.id(),
-                        topic.partitionCount(),
+                        new KeyPlacement(
+                                KeyPartitioner.withId(topic.partitioner()),
+                                topic.partitionCount(),
+                                topic.placementEpoch()),
                         topic.rules().stream()
                                 .map(r -> new PlacedTopic.Rule(r.from(), r.pool(), r.first(), r.stride(), r.modulus()))
                                 .toList()));
@@ -112,6 +118,6 @@ public final class RoutingNews {
                     partition.errorCode() == Errors.NONE.code() ? partition.leaderId() : ShardTable.NONE;
             epochs[partition.partitionIndex()] = partition.leaderEpoch();
         }
-        return new ListedTopic(topic.name(), topic.topicId(), leaders, epochs);
+        return new ListedTopic(topic.name(), topic.topicId(), KeyPlacementTag.of(topic, count), leaders, epochs);
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.client.routing;
 
+import io.braid.client.annotation.Internal;
 import io.braid.protocol.trie.HashTrie;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -112,7 +113,9 @@ public final class RoutingTable {
         return new RoutingTable(version, isGateway, clusterId, byId(nodes), shards, topics);
     }
 
-    int shardLeader(TopicRoute topic, int partition) {
+    /** Like {@link #leader}, but returns the true leader even if a gateway stands in for it. */
+    @Internal
+    public int shardLeader(TopicRoute topic, int partition) {
         return topic.leader(Objects.checkIndex(partition, topic.partitionCount()), shards);
     }
 

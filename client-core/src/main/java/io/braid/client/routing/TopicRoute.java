@@ -1,5 +1,7 @@
 package io.braid.client.routing;
 
+import io.braid.client.annotation.Internal;
+import io.braid.protocol.keys.KeyPlacement;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
@@ -12,14 +14,18 @@ public abstract class TopicRoute {
     private final Uuid id;
     private final int partitionCount;
 
-    TopicRoute(String name, Uuid id, int partitionCount) {
+    /** Null unless the topic has had {@code key.partitioner}, because a client may keep millions of topics. */
+    private final KeyPlacement keys;
+
+    TopicRoute(String name, Uuid id, KeyPlacement keys) {
+        partitionCount = keys.partitionCount();
         if (partitionCount < 1) {
             throw new IllegalArgumentException(
                     "topic " + name + " must have at least one partition, but has " + partitionCount);
         }
         this.name = Objects.requireNonNull(name, "name");
         this.id = Objects.requireNonNull(id, "id");
-        this.partitionCount = partitionCount;
+        this.keys = keys.equals(KeyPlacement.unrestricted(partitionCount)) ? null : keys;
     }
 
     public final String name() {
@@ -33,6 +39,12 @@ public abstract class TopicRoute {
 
     public final int partitionCount() {
         return partitionCount;
+    }
+
+    /** Returns the rule that assigns keys to partitions. */
+    @Internal
+    public final KeyPlacement keyPlacement() {
+        return keys != null ? keys : KeyPlacement.unrestricted(partitionCount);
     }
 
     abstract int leader(int partition, ShardTable shards);

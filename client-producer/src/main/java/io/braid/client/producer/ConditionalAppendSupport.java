@@ -17,19 +17,21 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Checks whether the cluster supports {@link io.braid.protocol.AppendCondition}. A broker without support would append
+ * Checks whether the cluster supports a kind of condition on appends. A broker without support would append
  * unconditionally, so the producer sends no condition until a broker has confirmed that all brokers support it. A
  * positive result is cached, because the cluster's feature level never decreases. Thread-safe.
  */
 final class ConditionalAppendSupport {
     private static final String FEATURE = "metadata.version";
-    private static final int FIRST_LEVEL = 8;
     private static final short API_VERSIONS_VERSION = 3;
 
     private final ClusterClient cluster;
+    private final int firstLevel;
     private volatile boolean supported;
 
-    ConditionalAppendSupport(ClusterClient cluster) {
+    /** @param firstLevel the {@code metadata.version} from which all brokers know the condition */
+    ConditionalAppendSupport(ClusterClient cluster, int firstLevel) {
+        this.firstLevel = firstLevel;
         this.cluster = cluster;
     }
 
@@ -59,26 +61,25 @@ final class ConditionalAppendSupport {
         }
         if (!supported) {
             throw new UnsupportedVersionException(
-                    "conditional appends require a Braid cluster whose " + FEATURE + " is at least " + FIRST_LEVEL
+                    "conditional appends require a Braid cluster whose " + FEATURE + " is at least " + firstLevel
                             + ", because older brokers ignore the condition; run braid features upgrade");
         }
     }
 
     /** Requests the feature levels again, because a connection caches those from the time it was opened. */
-    private static CompletableFuture<Boolean> query(BrokerLink link, Duration timeout) {
+    private CompletableFuture<Boolean> query(BrokerLink link, Duration timeout) {
         return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
-                .thenApply(response -> isSupported((ApiVersionsResponseData) response));
+                .thenApply(response -> isSupported((ApiVersionsResponseData) response, firstLevel));
     }
 
     /**
      * Returns whether the response shows a Braid cluster at the required feature level. The level alone is not enough,
      * because Kafka has a feature with the same name but different levels.
      */
-    static boolean isSupported(ApiVersionsResponseData response) {
+    static boolean isSupported(ApiVersionsResponseData response, int firstLevel) {
         Errors.forCode(response.errorCode()).maybeThrow();
         return BraidIdentity.isBraid(response)
                 && response.finalizedFeatures().stream()
-                        .anyMatch(
-                                feature -> feature.name().equals(FEATURE) && feature.maxVersionLevel() >= FIRST_LEVEL);
+                        .anyMatch(feature -> feature.name().equals(FEATURE) && feature.maxVersionLevel() >= firstLevel);
     }
 }

@@ -3,7 +3,6 @@ package io.braid.client.producer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Chooses the partition for records that do not specify one. It is called on the threads that send, so implementations
@@ -26,10 +25,11 @@ public interface Partitioner {
 
     /**
      * Returns Kafka's default partitioner. It uses the murmur2 hash of the key, so a key maps to the same partition as
-     * with Kafka's producer. Records without a key use sticky partitioning.
+     * with Kafka's producer. Records without a key use sticky partitioning. If a Braid topic has {@code key.partitioner},
+     * the producer uses that function instead.
      */
     static Partitioner byKey() {
-        return (topic, key, count) -> key == null ? STICKY : Utils.toPositive(Utils.murmur2(key)) % count;
+        return RecordEncoder.BY_KEY;
     }
 
     /** Returns a partitioner that cycles through the partitions of each topic, ignoring the key. */

@@ -3,6 +3,9 @@ package io.braid.client.producer;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.Backoff;
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.AppendCondition;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyVersion;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -54,6 +57,8 @@ import org.slf4j.LoggerFactory;
  * limit.</td><td>Nothing was written, but it would fail again.</td></tr>
  * <tr><td>{@link AppendConflictException}</td><td>The condition of a {@linkplain #sendIfEndIs conditional append} was
  * not met.</td><td>Nothing was written, and it would fail again. Read the new records first.</td></tr>
+ * <tr><td>{@link KeyConflictException}</td><td>The key of a {@linkplain #sendIfVersionIs conditional append} has another
+ * version.</td><td>Nothing was written, and it would fail again. Read the key first.</td></tr>
  * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and similar</td><td>A broker
  * rejected the request.</td> <td>Nothing was written, but it would fail again until you fix the cause.</td></tr>
  * <tr><td>UnknownProducerIdException</td><td>A broker older than Kafka 2.5 lost this producer's state while the outcome
@@ -89,6 +94,8 @@ public final class Producer<K, V> implements AutoCloseable {
     private final SharedAccumulator shared;
     private final Topics topics;
     private final ConditionalAppendSupport conditions;
+    private final ConditionalAppendSupport keyConditions;
+    private final KeyAppends keyAppends;
     private final Sender sender;
     private final ProducerMetrics metrics;
     private final Optional<Transactions> transactions;
@@ -114,7 +121,8 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         cluster = ClusterClient.open(config.client());
 
-        conditions = new ConditionalAppendSupport(cluster);
+        conditions = new ConditionalAppendSupport(cluster, AppendCondition.FIRST_LEVEL);
+        keyConditions = new ConditionalAppendSupport(cluster, KeyCondition.FIRST_LEVEL);
         Random random = new Random();
         Backoff backoff =
                 new Backoff(config.client().retryBackoff(), config.client().retryBackoffMax(), random::nextDouble);
@@ -124,7 +132,9 @@ public final class Producer<K, V> implements AutoCloseable {
         sender = new Sender(cluster, shared, config, scope, outcomes, metrics, backoff);
         topics = new Topics(cluster, sender.routes());
         metrics.gauges(clientId, shared::usedBytes, shared::activePartitions);
+        keyAppends = new KeyAppends(cluster, config, sender.routes(), metrics);
         cluster.addListener(sender);
+        cluster.addListener(keyAppends);
         transactions.ifPresent(of -> cluster.eventLoop().execute(() -> of.start(sender)));
     }
 
@@ -231,7 +241,91 @@ public final class Producer<K, V> implements AutoCloseable {
         return future;
     }
 
-    private void sendTogether(long end, List<ProducerRecord<K, V>> given, SendCallback callback) {
+    /**
+     * Sends a record that is appended only if its key is still at a version, that is, if nobody has written to the key
+     * since your last read or append. Writes to other keys do not matter. The topic needs {@code key.index=true}, and
+     * either {@code key.partitioner} or a single partition.
+     *
+     * <p>Conditional appends run concurrently, and are not ordered with each other or with other sends. If a response is
+     * lost, the producer retries, and the send succeeds if the first attempt was appended. While the key has a record in
+     * an open transaction, or its index is being built, the producer also retries.
+     *
+     * <p>After a TimeoutException, the record may or may not have been appended. You can safely repeat the call, because
+     * it appends at most once. If it then fails with a conflict, read the key to see which writer won.
+     *
+     * @param version from a read of the key, a {@link KeyAppendResult}, or an ETag of the HTTP API without its quotes
+     * @return a future that fails with a {@link KeyConflictException} if the key has another version, with an
+     *     UnsupportedVersionException unless the cluster is Braid with {@code metadata.version} 16 or later, or with one
+     *     of the errors listed in the {@linkplain Producer class description}
+     * @throws IllegalStateException if the producer is closed, is not idempotent, or does not use {@link Acks#ALL}
+     * @throws IllegalArgumentException if {@code version} is malformed
+     */
+    public CompletableFuture<KeyAppendResult> sendIfVersionIs(String version, ProducerRecord<K, V> record) {
+        return sendIfVersionIs(version, List.of(record));
+    }
+
+    /**
+     * Like {@link #sendIfVersionIs(String, ProducerRecord)}, but appends several records with the same topic and key
+     * atomically. Together they must fit within {@code maxRequestBytes} and the topic's {@code max.message.bytes}.
+     *
+     * @throws IllegalArgumentException if {@code version} is malformed or {@code records} is empty
+     */
+    public CompletableFuture<KeyAppendResult> sendIfVersionIs(String version, List<ProducerRecord<K, V>> records) {
+        return sendToKey(Optional.of(KeyVersion.parse(version)), records);
+    }
+
+    /**
+     * Like {@link #sendIfVersionIs(String, ProducerRecord)}, but requires that the key has no committed record. A
+     * tombstone counts as a record until compaction removes it. If {@code key.partitioner} was set after the topic's
+     * creation, the producer first reads the key, and so also needs permission to read.
+     */
+    public CompletableFuture<KeyAppendResult> sendIfAbsent(ProducerRecord<K, V> record) {
+        return sendIfAbsent(List.of(record));
+    }
+
+    /** Like {@link #sendIfAbsent(ProducerRecord)}, but appends several records with the same topic and key atomically. */
+    public CompletableFuture<KeyAppendResult> sendIfAbsent(List<ProducerRecord<K, V>> records) {
+        return sendToKey(Optional.empty(), records);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the stage completes the result
+    private CompletableFuture<KeyAppendResult> sendToKey(
+            Optional<KeyVersion> expected, List<ProducerRecord<K, V>> given) {
+        checkConditional(given);
+        List<ProducerRecord<K, V>> records =
+                given.stream().map(interceptors::onSend).toList();
+        CompletableFuture<KeyAppendResult> outcome = new CompletableFuture<>();
+        CompletableFuture<KeyAppendResult> result = new CompletableFuture<>();
+        outcome.whenComplete((written, failure) -> {
+            for (int i = 0; i < records.size(); i++) {
+                interceptors
+                        .before((metadata, cause) -> {}, records.get(i))
+                        .onCompletion(failure == null ? written.records().get(i) : null, (Exception) failure);
+            }
+            if (failure == null) {
+                result.complete(written);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        try {
+            KeyBatch batch = KeyBatch.of(records, encoder, config.compression());
+            topics.get(
+                    batch.topic(),
+                    batch.partition().orElse(-1),
+                    config.maxBlock().toNanos());
+            keyConditions.check(config.maxBlock().toNanos());
+            keyAppends.submit(batch, expected, outcome);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            outcome.completeExceptionally(new InterruptException(e));
+        } catch (RuntimeException e) {
+            outcome.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    private void checkConditional(List<ProducerRecord<K, V>> records) {
         if (closed) {
             throw new IllegalStateException("the producer is closed");
         }
@@ -241,11 +335,15 @@ public final class Producer<K, V> implements AutoCloseable {
         if (!config.idempotent()) {
             throw new IllegalStateException("a conditional append requires idempotence");
         }
-        if (end < 0 || given.isEmpty()) {
-            throw new IllegalArgumentException(
-                    end < 0
-                            ? "the end offset must not be negative: " + end
-                            : "a conditional append requires at least one record");
+        if (records.isEmpty()) {
+            throw new IllegalArgumentException("a conditional append requires at least one record");
+        }
+    }
+
+    private void sendTogether(long end, List<ProducerRecord<K, V>> given, SendCallback callback) {
+        checkConditional(given);
+        if (end < 0) {
+            throw new IllegalArgumentException("the end offset must not be negative: " + end);
         }
         List<ProducerRecord<K, V>> records =
                 given.stream().map(interceptors::onSend).toList();
@@ -374,7 +472,7 @@ public final class Producer<K, V> implements AutoCloseable {
         flushes.add(flush);
         sender.wake();
         cluster.eventLoop().execute(this::checkFlushes);
-        return flush.done();
+        return CompletableFuture.allOf(flush.done(), keyAppends.flushed());
     }
 
     /**
@@ -443,6 +541,7 @@ public final class Producer<K, V> implements AutoCloseable {
             cluster.eventLoop().execute(() -> {
                 transactions.ifPresent(Transactions::close);
                 sender.close();
+                keyAppends.close();
                 checkFlushes();
                 ended.complete(null);
             });

@@ -88,12 +88,16 @@ final class ProducerMetrics {
     }
 
     void onFinished(CompletedBatch one) {
-        if (one.failure() == null) {
-            records.increment(one.batch().count);
-            bytes.increment(one.batch().bytes);
-            batchBytes.record(one.batch().bytes);
+        onFinished(one.batch().count, one.batch().bytes, one.failure() == null);
+    }
+
+    void onFinished(int count, int sizeBytes, boolean written) {
+        if (written) {
+            records.increment(count);
+            bytes.increment(sizeBytes);
+            batchBytes.record(sizeBytes);
         } else {
-            errors.increment(one.batch().count);
+            errors.increment(count);
         }
     }
 

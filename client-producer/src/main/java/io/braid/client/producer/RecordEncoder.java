@@ -1,10 +1,15 @@
 package io.braid.client.producer;
 
+import io.braid.protocol.keys.KeyPlacement;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.utils.Utils;
 
 /** Serializes records and chooses their partitions. Thread-safe if the serializers and partitioner are. */
 final class RecordEncoder<K, V> {
+    static final Partitioner BY_KEY =
+            (topic, key, count) -> key == null ? Partitioner.STICKY : Utils.toPositive(Utils.murmur2(key)) % count;
+
     private final Serializer<K> keySerializer;
     private final Serializer<V> valueSerializer;
     private final Partitioner partitioner;
@@ -54,7 +59,11 @@ final class RecordEncoder<K, V> {
         if (record.partition().isPresent()) {
             return record.partition().getAsInt();
         }
-        int count = topic.route().partitionCount();
+        KeyPlacement placement = topic.route().keyPlacement();
+        if (key != null && placement.hasHomes() && partitioner.equals(BY_KEY)) {
+            return placement.home(key);
+        }
+        int count = placement.partitionCount();
         int chosen;
         try {
             chosen = partitioner.partition(topic.name, key, count);

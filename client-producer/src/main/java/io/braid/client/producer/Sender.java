@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class Sender implements ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(Sender.class);
     static final int PRODUCE_VERSIONS = 13;
-    private static final int INIT_PRODUCER_ID_VERSIONS = 5;
+    static final int INIT_PRODUCER_ID_VERSIONS = 5;
 
     private final ClusterClient cluster;
     private final EventLoop eventLoop;

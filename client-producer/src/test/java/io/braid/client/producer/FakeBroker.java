@@ -44,7 +44,7 @@ final class FakeBroker implements AutoCloseable {
     }
 
     final int id;
-    final SimulatedPartition partition;
+    private final SimulatedPartition partition; // shared by the cluster, and guarded by itself
     final List<FakeBroker> cluster;
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ProtocolServer server;
@@ -97,8 +97,17 @@ final class FakeBroker implements AutoCloseable {
         return produced;
     }
 
-    synchronized int records() {
-        return partition.log.size();
+    /** Returns a copy, because requests can still arrive after their producer has closed. */
+    List<Integer> log() {
+        synchronized (partition) {
+            return List.copyOf(partition.log);
+        }
+    }
+
+    int producers() {
+        synchronized (partition) {
+            return partition.producers();
+        }
     }
 
     /** Returns the acks values of the Produce requests so far. */
@@ -170,8 +179,10 @@ final class FakeBroker implements AutoCloseable {
             RecordBatch batch = records.batches().iterator().next();
             List<Integer> values = new ArrayList<>();
             batch.forEach(record -> values.add(record.value().getInt()));
-            SimulatedPartition.Outcome outcome =
-                    partition.append(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), values);
+            SimulatedPartition.Outcome outcome;
+            synchronized (partition) {
+                outcome = partition.append(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), values);
+            }
             error = outcome.error();
             offset = outcome.baseOffset();
         }

@@ -64,7 +64,7 @@ class ProducerFailuresTest {
     }
 
     private void expectLog(int records) {
-        assertThat(brokers.get(0).partition.log)
+        assertThat(brokers.get(0).log())
                 .isEqualTo(java.util.stream.IntStream.range(0, records).boxed().toList());
     }
 
@@ -116,7 +116,7 @@ class ProducerFailuresTest {
             assertThat(sent).extracting(record -> record.join().offset()).contains(0L, 99L);
         }
         expectLog(100);
-        assertThat(brokers.get(0).partition.producers()).as("known producers").isZero();
+        assertThat(brokers.get(0).producers()).as("known producers").isZero();
         assertThat(brokers.get(0).acks()).containsExactly("1");
     }
 
@@ -127,14 +127,11 @@ class ProducerFailuresTest {
             CompletableFuture<RecordMetadata> first = send(producer, 0, 1).get(0);
             assertThat(first.get(60, TimeUnit.SECONDS).offset()).isEqualTo(RecordMetadata.UNKNOWN_OFFSET);
             awaitAll(send(producer, 100, 101));
-            for (int i = 1; brokers.get(0).records() < 20; i++) {
+            for (int i = 1; brokers.get(0).log().size() < 20; i++) {
                 awaitAll(send(producer, i, i + 1));
             }
         }
-        assertThat(brokers.get(0).partition.log)
-                .startsWith(0)
-                .doesNotContain(100)
-                .isSorted();
+        assertThat(brokers.get(0).log()).startsWith(0).doesNotContain(100).isSorted();
         assertThat(brokers.get(0).acks()).containsExactly("0");
     }
 
@@ -159,7 +156,7 @@ class ProducerFailuresTest {
             awaitAll(send(producer, 1, 20));
         }
         expectLog(20);
-        assertThat(brokers.get(0).partition.producers()).as("known producers").isEqualTo(idempotent ? 1 : 0);
+        assertThat(brokers.get(0).producers()).as("known producers").isEqualTo(idempotent ? 1 : 0);
         assertThat(brokers.get(0).acks()).containsExactly("-1");
     }
 

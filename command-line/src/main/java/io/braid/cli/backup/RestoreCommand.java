@@ -2,6 +2,7 @@ package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.archive.restore.NodeRestore;
+import io.braid.broker.archive.restore.RestoreDirectories;
 import io.braid.broker.archive.restore.RestorePlan;
 import io.braid.broker.archive.store.ObjectStores;
 import io.braid.broker.config.NodeConfig;
@@ -13,6 +14,7 @@ import io.braid.log.LogDirectory;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,8 @@ import picocli.CommandLine.Option;
         sortOptions = false)
 public final class RestoreCommand extends ConsoleCommand {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_MS = 1000;
+    private static final int POLLS_PER_REPORT = 60;
 
     @Mixin
     private SourceOptions source = new SourceOptions();
@@ -63,12 +67,54 @@ public final class RestoreCommand extends ConsoleCommand {
                     "Let the new cluster delete expired records immediately, instead of pausing retention. The same on all nodes.")
     private boolean resumeRetention;
 
+    @Option(
+            names = "--if-needed",
+            description =
+                    "Do nothing if the directories already hold this node of the new cluster. Requires --cluster-id.")
+    private boolean ifNeeded;
+
+    @Option(
+            names = "--wait",
+            description = "Finish only when all of --brokers are restored, so that you can start the node immediately.")
+    private boolean waits;
+
     private long reportedNs = System.nanoTime(); // guarded by this
 
     @Override
     protected void run() {
         SourceOptions.checkClusterId("--cluster-id", clusterId);
-        exitWith(source.call(console, data, this::restore));
+        if (ifNeeded && clusterId.isEmpty()) {
+            throw CliException.usage("--if-needed recognizes a restored node by its cluster id; specify --cluster-id");
+        }
+        exitWith(source.call(console, data, this::isNeeded, this::restore));
+    }
+
+    private boolean isNeeded(NodeConfig config) {
+        try {
+            if (!ifNeeded || !RestoreDirectories.holdNodeOf(clusterId, config)) {
+                return true;
+            }
+        } catch (IOException e) {
+            throw CliException.failed(e.toString(), e);
+        }
+        console.line("already restored node=" + config.node().nodeId() + " cluster=" + clusterId);
+        return false;
+    }
+
+    private void awaitBrokers(RestorePlan plan, ObjectStore target) throws IOException {
+        for (int broker : plan.brokers().keySet()) {
+            for (int polls = 0; waits && !plan.isRestored(target, broker); polls++) {
+                if (polls % POLLS_PER_REPORT == 0) {
+                    console.err().println("waiting until node " + broker + " is restored");
+                }
+                try {
+                    Thread.sleep(POLL_MS);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new InterruptedIOException("node " + broker + " is not restored yet; run the command again");
+                }
+            }
+        }
     }
 
     private void restore(NodeConfig config, RestorePoints points) throws IOException {
@@ -86,7 +132,7 @@ public final class RestoreCommand extends ConsoleCommand {
                             target,
                             new NodeRestore.Options(!resumeRetention, partial, console::line),
                             this::report)
-                    .run(point, clusterId, racks);
+                    .run(point, clusterId, racks, copied -> awaitBrokers(copied, target));
             console.line("restored node=" + config.node().nodeId() + " cluster=" + plan.clusterId() + " point="
                     + plan.point().name());
             if (plan.pausesRetention()) {

@@ -21,6 +21,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
 /** The options that name a store with restore points; a picocli mixin. */
@@ -72,11 +73,19 @@ final class SourceOptions {
      * @param data the node's data directory, or null
      */
     int call(Console console, String data, Work work) {
+        return call(console, data, config -> true, work);
+    }
+
+    /** Opens the store only if the work is needed for the node's configuration. */
+    int call(Console console, String data, Predicate<NodeConfig> needed, Work work) {
         StoreUrl from = url();
         checkClusterId("--source-cluster", cluster);
         NodeConfig config = NodeProcess.config(console, new StartArguments(file, settings, data));
         if (config == null) {
             return ExitCode.USAGE;
+        }
+        if (!needed.test(config)) {
+            return ExitCode.DONE;
         }
         try (ObjectStore store = ObjectStores.open(withS3Keys(config, sourceFile), from)) {
             work.run(config, new RestorePoints(NodeRuntime.SYSTEM, store, cluster));

@@ -1,9 +1,11 @@
 package io.braid.cli.connection;
 
+import io.braid.broker.operations.KeyIndexState;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.client.network.BrokerLink;
+import io.braid.protocol.keys.KeyApis;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Requests the details that a listing shows in addition to metadata, such as offsets and lag. A failure leaves a detail
@@ -33,6 +36,7 @@ public final class DetailRequests implements AutoCloseable {
     private final Console console;
     private final PageClient pages; // null if the connection failed
     private final RuntimeException connectFailure;
+    private List<Integer> brokers = List.of();
     private final Map<Integer, Throwable> timeouts = new ConcurrentHashMap<>();
     private final Set<List<Object>> reported = new HashSet<>();
 
@@ -43,7 +47,7 @@ public final class DetailRequests implements AutoCloseable {
         RuntimeException failure = null;
         try {
             client = new PageClient(options, TIMEOUT);
-            client.brokers();
+            brokers = client.brokers();
         } catch (CliException | KafkaException e) {
             failure = e;
         }
@@ -63,6 +67,19 @@ public final class DetailRequests implements AutoCloseable {
                         timeouts.put(broker, timeout);
                     }
                 });
+    }
+
+    /** Requests the state of a topic's key index, which is unknown if the topic has none or a leader cannot report it. */
+    public CompletableFuture<KeyIndexState> keyIndex(String topic) {
+        return KeyIndexState.query(
+                brokers,
+                broker -> (request, version) -> send(
+                        broker,
+                        "the key index",
+                        link -> link.versions().speaks(KeyApis.READ_KEYS)
+                                ? new LinkSender(link, TIMEOUT).exchange(request, version)
+                                : CompletableFuture.failedFuture(Errors.UNSUPPORTED_VERSION.exception())),
+                topic);
     }
 
     /**

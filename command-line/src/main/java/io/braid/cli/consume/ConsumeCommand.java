@@ -1,25 +1,31 @@
 package io.braid.cli.consume;
 
+import io.braid.broker.operations.KeyIndexState;
+import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.connection.BrokerRegistry;
 import io.braid.cli.connection.ClientCommand;
+import io.braid.cli.connection.DetailRequests;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
 import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.settings.KafkaSettings;
-import io.braid.cli.topics.TopicCatalog;
 import io.braid.cli.units.TimeArgument;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.ShareConsumer;
 import io.braid.client.consumer.ShareConsumerBuilder;
+import io.braid.protocol.keys.KeyQuery;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.common.IsolationLevel;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -132,6 +138,9 @@ public final class ConsumeCommand extends ClientCommand {
     private boolean exitAtEnd;
 
     @Mixin
+    private KeyOptions keys = new KeyOptions();
+
+    @Mixin
     private OutputOptions output = new OutputOptions();
 
     @Mixin
@@ -152,7 +161,9 @@ public final class ConsumeCommand extends ClientCommand {
 
     private void read(BrokerRegistry builtIn) {
         ReadRange range = range();
-        group.ifPresent(id -> checkGroup(id, range));
+        if (group.isPresent()) {
+            checkGroup(group.get(), range);
+        }
         RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of()), builtIn));
         Map<String, String> settings = settings(range);
         ConsumerBuilder<byte[], byte[]> builder = consumer(options.reachable());
@@ -171,6 +182,22 @@ public final class ConsumeCommand extends ClientCommand {
                 new GroupReader(source, printer, console, commits).read(selected, range, limit, bounded);
                 return;
             }
+            if (keys.key().isPresent()) {
+                byte[] key = keys.key().get();
+                printer = printer.only(record -> Arrays.equals(record.key(), key));
+                if (usesIndex(selected, range, builder.config().isolation())) {
+                    int partition = partitions.isEmpty() ? KeyQuery.ALL_PARTITIONS : partitions.get(0);
+                    Optional<KeyHistoryReader.Rest> rest = new KeyHistoryReader(
+                                    source::readKey, printer, selected.topics().get(0), partition, key)
+                            .read(range, max.orElse(Long.MAX_VALUE), bounded);
+                    if (rest.isEmpty()) {
+                        return;
+                    }
+                    printer = printer.only(rest.get()::contains);
+                    range = new ReadRange(StartOffset.EARLIEST, OptionalLong.empty(), range.untilMs());
+                    limit = OptionalLong.of(rest.get().max());
+                }
+            }
             TopicReader reader = new TopicReader(source, printer, progress);
             // With the property group.id, a scan would start at the group's offsets instead of the requested start.
             Optional<String> scanAddress = settings.containsKey(ConsumerConfig.GROUP_ID_CONFIG)
@@ -184,6 +211,37 @@ public final class ConsumeCommand extends ClientCommand {
                 reader.assign(selected, range);
                 reader.read(limit, bounded);
             }
+        }
+    }
+
+    /**
+     * Returns whether the key index can serve the read, which otherwise filters all records.
+     *
+     * @throws CliException if only the index could serve it
+     */
+    private boolean usesIndex(PartitionList selected, ReadRange range, IsolationLevel level) {
+        boolean indexable = !selected.hasSeveralTopics()
+                && partitions.size() <= 1
+                && range.start().kind() != StartOffset.Kind.ABSOLUTE
+                && level == IsolationLevel.READ_COMMITTED;
+        String topic = selected.topics().get(0);
+        KeyIndexState index = indexable ? indexState(topic) : KeyIndexState.UNKNOWN;
+        OptionalInt percent = index.percent();
+        if (!index.isReady() && range.start().kind() == StartOffset.Kind.FROM_END) {
+            String cause = !indexable
+                    ? "pass one topic and at most one --partition, and use read_committed"
+                    : percent.isPresent()
+                            ? "the index of " + topic + " is " + percent.getAsInt() + "% complete, so retry later"
+                            : "set key.index=true for " + topic + ", and check that its leaders are available";
+            throw CliException.failed(
+                    "--offset -" + range.start().value() + " with a key needs the key index; " + cause);
+        }
+        return index.isReady();
+    }
+
+    private KeyIndexState indexState(String topic) {
+        try (DetailRequests requests = new DetailRequests(console, options)) {
+            return requests.keyIndex(topic).join();
         }
     }
 
@@ -221,6 +279,7 @@ public final class ConsumeCommand extends ClientCommand {
         String noEnd = "a queue has no end, so use --max";
         rejectForShareGroup(group.isPresent(), "--group", "choose one type of group");
         rejectForShareGroup(!partitions.isEmpty(), "--partition", "the group assigns the partitions");
+        rejectForShareGroup(keys.key().isPresent(), "--key", "the group would lose the records of other keys");
         rejectForShareGroup(start.fromBeginning, "--from-beginning", reset);
         rejectForShareGroup(start.offset != null, "--offset", reset);
         rejectForShareGroup(start.fromMs != null, "--from-time", reset);
@@ -256,6 +315,10 @@ public final class ConsumeCommand extends ClientCommand {
         if (!partitions.isEmpty()) {
             throw CliException.usage("--partition cannot be combined with --group, which assigns the partitions");
         }
+        if (keys.key().isPresent()) {
+            throw CliException.usage(
+                    "--key cannot be combined with --group, which would skip the records of other keys");
+        }
         if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"
                     + " run braid groups reset first");
@@ -290,6 +353,9 @@ public final class ConsumeCommand extends ClientCommand {
                 ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
                 API_TIMEOUT_MS));
         registry.removeUsed(settings);
+        if (keys.key().isPresent()) {
+            settings.putIfAbsent(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        }
         isolation.ifPresent(level -> settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolationLevel(level)));
         group.ifPresent(id -> settings.put(ConsumerConfig.GROUP_ID_CONFIG, id));
         if (group.isPresent() && (start.offset().isPresent() || untilMs != null)) {

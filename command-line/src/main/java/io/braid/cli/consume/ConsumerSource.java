@@ -3,10 +3,13 @@ package io.braid.cli.consume;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.offsets.ViewShifts;
 import io.braid.client.ClusterClient;
+import io.braid.client.KeyReads;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.ConsumerConfig;
 import io.braid.client.consumer.ConsumerRecord;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
 import java.time.Duration;
@@ -28,6 +31,8 @@ final class ConsumerSource implements RecordSource {
 
     /** The time for the client to switch from a gateway that does not forward scans to the brokers. */
     private static final Duration DIRECT_ROUTE_WAIT = Duration.ofSeconds(2);
+
+    private static final Duration KEY_READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final ConsumerConfig config;
     private final Consumer<byte[], byte[]> consumer;
@@ -87,6 +92,12 @@ final class ConsumerSource implements RecordSource {
             return CompletableFuture.completedFuture(
                     scans ? Optional.of(link.node().address()) : Optional.empty());
         }));
+    }
+
+    /** Reads a page of one key from the topic's index. */
+    KeyPage readKey(KeyQuery query) {
+        return PageClient.await(KeyReads.read(cluster(), query, KEY_READ_TIMEOUT))
+                .page();
     }
 
     @Override

@@ -83,7 +83,7 @@ final class ScanReader {
         long left = max;
         while (left > 0 && !atEnd.getAsBoolean()) {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                if (left > 0 && wanted.test(record)) {
+                if (left > 0 && wanted.test(record) && printer.accepts(record)) {
                     printer.print(record);
                     left--;
                 }

@@ -217,7 +217,7 @@ final class TopicReader {
                 if (left == 0) {
                     break;
                 }
-                if (!notBeyond || record.offset() < ends.get(partitions.indexOf(record.topicPartition()))) {
+                if ((!notBeyond || !isUnread(record)) && printer.accepts(record)) {
                     printer.print(record);
                     left--;
                 }

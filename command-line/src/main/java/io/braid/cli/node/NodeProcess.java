@@ -12,6 +12,7 @@ import io.braid.broker.config.ShellValues;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
+import io.braid.protocol.memory.Parallelism;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ public final class NodeProcess {
         if (config == null) {
             return ExitCode.USAGE;
         }
+        Parallelism.ofProcess()
+                .nettyProperties(config.network().threads())
+                .forEach((name, value) -> System.getProperties().putIfAbsent(name, value.toString()));
         AtomicBoolean stopRequested = new AtomicBoolean();
         Thread main = Thread.currentThread();
         StopSignals.onStop(() -> {

@@ -1,6 +1,7 @@
 package io.braid.cli.operator;
 
 import io.braid.cli.connection.BootstrapOption;
+import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
@@ -57,6 +58,11 @@ public abstract class OperatorCommand extends ConsoleCommand {
 
     /** Validates the options before connecting. Throws a {@link CliException} if they are invalid. */
     protected void check() {}
+
+    /** Returns the same connection options for the clients of other APIs. */
+    protected final ClientOptions clientOptions() {
+        return ClientOptions.of(bootstrap, security, json);
+    }
 
     protected boolean json() {
         return json;

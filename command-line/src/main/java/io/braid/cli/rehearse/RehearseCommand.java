@@ -61,6 +61,12 @@ public final class RehearseCommand implements Callable<Integer> {
             List.of("produce", TOPIC),
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
 
+    private static final List<String> HTTP_REQUESTS = List.of(
+            "GET /metrics HTTP/1.0\r\n\r\n",
+            "POST /v1/topics/posted/records HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                    + "Content-Length: 13\r\n\r\n{\"value\":\"a\"}",
+            "GET /v1/topics/posted/records HTTP/1.0\r\nHost: localhost\r\n\r\n");
+
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Option(
@@ -108,14 +114,17 @@ public final class RehearseCommand implements Callable<Integer> {
             }
             Matcher admin = ADMIN_ADDRESS.matcher(ready);
             if (admin.find()) {
-                scrape(admin.group(1), Integer.parseInt(admin.group(2)));
+                for (String request : HTTP_REQUESTS) {
+                    send(admin.group(1), Integer.parseInt(admin.group(2)), request);
+                }
             }
         }
     }
 
-    private static void scrape(String host, int port) throws IOException {
+    private static void send(String host, int port, String request) throws IOException {
         try (Socket client = new Socket(host, port)) {
-            client.getOutputStream().write("GET /metrics HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            client.setSoTimeout((int) TIMEOUT.toMillis());
+            client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             client.getInputStream().transferTo(OutputStream.nullOutputStream());
         }
     }

@@ -1,7 +1,9 @@
 package io.braid.cli.restore;
 
 import io.braid.broker.operator.StartRestoreRequest;
+import io.braid.cli.catalog.TopicEffects;
 import io.braid.cli.console.CliException;
+import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.image.Restore;
@@ -39,7 +41,10 @@ abstract class StartRestoreCommand extends RestoreWatch {
             description = "Also restore the groups' offsets in the topics that the restore creates.")
     private boolean groups;
 
-    @Option(names = "--replace", description = "If another topic has taken a name, delete that topic and its records.")
+    @Option(
+            names = "--replace",
+            description =
+                    "If another topic has taken a name, delete that topic and its records once the restored records are complete.")
     private boolean replace;
 
     @Option(
@@ -49,6 +54,9 @@ abstract class StartRestoreCommand extends RestoreWatch {
 
     @Mixin
     private DryRun dryRun = new DryRun();
+
+    @Mixin
+    private Confirmation confirmation = new Confirmation();
 
     abstract Optional<String> topic();
 
@@ -81,6 +89,14 @@ abstract class StartRestoreCommand extends RestoreWatch {
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
+        // The validation rejects an impossible restore before the question, and recognizes a repeated command.
+        if (replace
+                && !dryRun.isSet()
+                && confirmation.isNeeded()
+                && request(client, new StartRestoreRequest(spec(), point, true)).phase() == Restore.Phase.CREATING) {
+            confirmation.requireIfDestructive(
+                    console, () -> new TopicEffects(clientOptions()).ofReplacement(spec().targetScope()));
+        }
         Restore started = request(client, new StartRestoreRequest(spec(), point, dryRun.isSet()));
         if (dryRun.isSet()) {
             show(started, started.phase() == Restore.Phase.CREATING ? "planned" : state(started));
@@ -88,6 +104,9 @@ abstract class StartRestoreCommand extends RestoreWatch {
         }
         note((started.isRunning() ? "restoring " : "an earlier command has restored ") + spec().describe()
                 + " from point " + started.point());
+        if (started.phase() == Restore.Phase.CREATING) {
+            started.progress().examples().forEach(this::note);
+        }
         Restore restore = await(client, started);
         if (restore.phase() != Restore.Phase.DONE) {
             fail(

@@ -2,11 +2,11 @@ package io.braid.cli.rules;
 
 import io.braid.broker.config.RuleName;
 import io.braid.broker.operations.Estimate;
+import io.braid.cli.catalog.TopicEffects;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Console;
-import io.braid.cli.topics.TopicEffects;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;

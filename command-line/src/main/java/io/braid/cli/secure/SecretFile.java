@@ -1,8 +1,12 @@
 package io.braid.cli.secure;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -17,13 +21,23 @@ public final class SecretFile {
 
     private SecretFile() {}
 
-    /** Replaces the file with one that only its owner can read from the moment of its creation. */
+    /** Replaces the file with one that only its owner can read from the moment of its creation. A failure keeps the old file. */
     public static void write(Path file, String text) throws IOException {
-        Files.deleteIfExists(file);
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        try {
+            if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createFile(next, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            }
+            Files.writeString(next, text, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (NoSuchFileException e) { // Errors name the file that the user chose.
+            throw new NoSuchFileException(file.toString());
+        } catch (AccessDeniedException e) {
+            throw new AccessDeniedException(file.toString());
+        } finally {
+            Files.deleteIfExists(next);
         }
-        Files.writeString(file, text);
     }
 
     /** Returns a random password of letters, digits, {@code -} and {@code _}. */

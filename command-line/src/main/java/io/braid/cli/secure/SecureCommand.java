@@ -6,14 +6,19 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,7 +36,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Generate CAs, certificates, a configuration for each node, and an admin user with a password.",
             "Run it again on the same directory to renew the certificates with the same CAs, or to issue"
-                    + " certificates for additional nodes. Nothing else changes."
+                    + " certificates for additional nodes. A CA that would expire first is extended. Nothing else changes."
         },
         sortOptions = false)
 public final class SecureCommand implements Callable<Integer> {
@@ -45,7 +50,8 @@ public final class SecureCommand implements Callable<Integer> {
             paramLabel = "HOST",
             arity = "0..*",
             description =
-                    "The host names or addresses by which clients and other nodes reach the nodes. Default: localhost.")
+                    "The host names or addresses by which clients and other nodes reach the nodes. Default: the nodes in the directory,"
+                            + " or localhost.")
     private List<String> hosts = new ArrayList<>();
 
     @Option(
@@ -66,7 +72,7 @@ public final class SecureCommand implements Callable<Integer> {
             names = "--name",
             paramLabel = "NAME",
             description = "An additional host name or address for every node's certificate, such as that of a load"
-                    + " balancer. Can be repeated.")
+                    + " balancer. Can be repeated. Default: the names in a node's previous certificate.")
     private List<String> names = new ArrayList<>();
 
     private final Console console;
@@ -77,6 +83,10 @@ public final class SecureCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, GeneralSecurityException {
+        boolean fresh = !Files.exists(directory.resolve("authority.key"));
+        if (hosts.isEmpty() && !fresh) {
+            hosts.addAll(existingHosts());
+        }
         if (hosts.isEmpty()) {
             hosts.add("localhost");
         }
@@ -86,7 +96,6 @@ public final class SecureCommand implements Callable<Integer> {
             }
         }
         Files.createDirectories(directory);
-        boolean fresh = !Files.exists(directory.resolve("authority.key"));
         // A certificate from the cluster CA permits metadata changes, so that CA signs only node certificates.
         CertificateAuthority clients = authority("authority");
         CertificateAuthority cluster = authority("cluster-authority");
@@ -103,11 +112,22 @@ public final class SecureCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
+    private List<String> existingHosts() throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> Files.exists(entry.resolve("node.pem")))
+                    .map(entry -> entry.getFileName().toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
     private CertificateAuthority authority(String name) throws IOException, GeneralSecurityException {
         Path key = directory.resolve(name + ".key");
         Path certificate = directory.resolve(name + ".pem");
         if (Files.exists(key)) {
-            return CertificateAuthority.of(Identity.read(Files.readString(key), Files.readString(certificate)));
+            Identity existing = Identity.read(Files.readString(key), Files.readString(certificate));
+            boolean lasts = existing.certificate().getNotAfter().toInstant().isAfter(from().plus(CERTIFICATE_VALIDITY));
+            return lasts ? CertificateAuthority.of(existing) : extend(existing, certificate);
         }
         CertificateAuthority created = CertificateAuthority.create(
                 "braid " + name + " " + Integer.toUnsignedString(new SecureRandom().nextInt(), 36),
@@ -116,6 +136,22 @@ public final class SecureCommand implements Callable<Integer> {
         SecretFile.write(key, created.identity().keyPem());
         Files.writeString(certificate, created.identity().certificatePem());
         return created;
+    }
+
+    private CertificateAuthority extend(Identity old, Path certificate) throws IOException, GeneralSecurityException {
+        CertificateAuthority extended = CertificateAuthority.of(old).renewed(from(), CA_VALIDITY);
+        Files.writeString(certificate, extended.identity().certificatePem());
+        Path client = directory.resolve("client.properties");
+        if (Files.exists(client)) {
+            SecretFile.write(client, Files.readString(client).replace(oneLine(old), oneLine(extended.identity())));
+        }
+        console.line("Extended the CA in " + certificate + "; replace all copies of it before "
+                + old.certificate().getNotAfter().toInstant() + ".");
+        return extended;
+    }
+
+    private static String oneLine(Identity authority) {
+        return authority.certificatePem().strip().replace("\n", " ");
     }
 
     private void createAdministrator(Identity authority) throws IOException, GeneralSecurityException {
@@ -134,20 +170,13 @@ public final class SecureCommand implements Callable<Integer> {
                 ssl.truststore.type=PEM
                 ssl.truststore.certificates=%s
                 """
-                        .formatted(
-                                MECHANISM.mechanismName(),
-                                password,
-                                authority.certificatePem().strip().replace("\n", " ")));
+                        .formatted(MECHANISM.mechanismName(), password, oneLine(authority)));
     }
 
     private void createNodeFiles(int id, String host, CertificateAuthority clients, CertificateAuthority cluster)
             throws IOException, GeneralSecurityException {
         Path own = Files.createDirectories(directory.resolve(host));
-        // Clients on the same machine may know the node by these names too.
-        List<String> all = Stream.of(List.of(host), names, List.of("localhost", "127.0.0.1", "::1"))
-                .flatMap(List::stream)
-                .distinct()
-                .toList();
+        List<String> all = namesOf(host, own.resolve("node.pem"));
         Identity forClients = clients.issue(host, all, from(), CERTIFICATE_VALIDITY);
         Identity forNodes = cluster.issue(host, all, from(), CERTIFICATE_VALIDITY);
         SecretFile.write(own.resolve("clients.pem"), forClients.keyPem() + forClients.certificatePem());
@@ -165,6 +194,29 @@ public final class SecureCommand implements Callable<Integer> {
         }
     }
 
+    /** Returns the names for a node's certificates. A renewal without {@code --name} must not drop any. */
+    private List<String> namesOf(String host, Path previous) throws IOException, GeneralSecurityException {
+        if (names.isEmpty() && Files.exists(previous)) {
+            try (InputStream pem = Files.newInputStream(previous)) {
+                var old = (X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(pem);
+                if (old.getSubjectAlternativeNames() != null) {
+                    return old.getSubjectAlternativeNames().stream()
+                            .map(name -> name.get(1).toString())
+                            .toList();
+                }
+            } catch (CertificateException e) {
+                throw CliException.usage("cannot read the names in " + previous + " (" + e.getMessage()
+                        + "); delete the file, or give the names with --name");
+            }
+        }
+        // Clients on the same machine may know the node by these names too.
+        return Stream.of(List.of(host), names, List.of("localhost", "127.0.0.1", "::1"))
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
     private String configuration(int id, String host, Path at) {
         String address = host.contains(":") ? "[" + host + "]" : host;
         String voters = hosts.size() == 1
@@ -175,7 +227,9 @@ public final class SecureCommand implements Callable<Integer> {
                                 .collect(Collectors.joining(","))
                         + "\n";
         String webNames = names.stream().filter(name -> !name.contains(":")).collect(Collectors.joining(","));
-        return """
+        return String.format(
+                Locale.ROOT,
+                """
                 node.id=%1$d
                 %4$slisteners=SASL_SSL://%2$s:9092
                 controller.listener=%2$s:9093
@@ -196,8 +250,12 @@ public final class SecureCommand implements Callable<Integer> {
                 raft.tls.key.file=%3$s/node.key
                 raft.tls.certificate.file=%3$s/node.pem
                 raft.tls.authority.file=%3$s/cluster-authority.pem
-                """
-                .formatted(id, address, at, voters, webNames.isEmpty() ? "" : "http.host.names=" + webNames + "\n");
+                """,
+                id,
+                address,
+                at,
+                voters,
+                webNames.isEmpty() ? "" : "http.host.names=" + webNames + "\n");
     }
 
     private static String bracketed(String host) {

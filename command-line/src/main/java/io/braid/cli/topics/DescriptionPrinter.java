@@ -1,5 +1,8 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.operations.KeyIndexState;
+import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.cli.console.Progress;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -54,7 +58,16 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     public void onTopic(TopicCatalog.Summary summary) {
         topic = summary.topic().name();
         topics++;
-        pending.add(found -> print(summary));
+        Optional<CompletableFuture<KeyIndexState>> index =
+                logs.filter(source -> hasKeyIndex(summary)).map(source -> source.keyIndex(topic));
+        pending.add(found -> print(summary, index.map(CompletableFuture::join)));
+    }
+
+    private static boolean hasKeyIndex(TopicCatalog.Summary summary) {
+        String setting = summary.settings().get(TopicKeys.KEY_INDEX.name());
+        return setting != null
+                && summary.topic().viewOf().isEmpty()
+                && TopicKeys.KEY_INDEX.type().parse(setting);
     }
 
     @Override
@@ -98,13 +111,17 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
         topics = 0;
     }
 
-    private void print(TopicCatalog.Summary summary) {
+    private void print(TopicCatalog.Summary summary, Optional<KeyIndexState> index) {
         TopicCatalog.Listing listing = summary.topic();
         if (json) {
             String object = Json.of(Fields.of("topic", listing.name())
                     .with("id", listing.id().toString())
                     .with("internal", listing.internal())
-                    .with("configs", summary.settings()));
+                    .with("configs", summary.settings())
+                    .withIf(
+                            index.isPresent(),
+                            "keyIndex",
+                            index.map(KeyIndexState::fields).orElse(null)));
             console.text(object.substring(0, object.length() - 1) + ",\"partitions\":[");
             first = true;
             return;
@@ -112,6 +129,11 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
         console.line("topic=" + listing.name() + " id=" + listing.id() + " partitions=" + summary.partitions()
                 + " replication-factor=" + summary.replicationFactor()
                 + (summary.settings().isEmpty() ? "" : " " + Fields.text(summary.settings())));
+        index.filter(state -> !state.isReady())
+                .ifPresent(state -> console.line("  key-index=" + state.name()
+                        + (state.percent().isPresent()
+                                ? " progress=" + state.percent().getAsInt() + "%"
+                                : "")));
     }
 
     private void print(TopicCatalog.Partition partition, Log log) {

@@ -1,5 +1,6 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.operations.KeyIndexState;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.DetailRequests;
@@ -77,6 +78,11 @@ final class PartitionLogs implements AutoCloseable {
                 .forEach(partitions -> partitions.forEach(partition -> logs.put(
                         partition, new Log(starts.get(partition), ends.get(partition), sizes.get(partition)))));
         return logs;
+    }
+
+    /** Does not block. */
+    CompletableFuture<KeyIndexState> keyIndex(String topic) {
+        return requests.keyIndex(topic);
     }
 
     private static List<CompletableFuture<Map<TopicPartition, Long>>> send(

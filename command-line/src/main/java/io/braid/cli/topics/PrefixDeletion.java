@@ -1,5 +1,7 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.catalog.TopicCatalog;
+import io.braid.cli.catalog.TopicEffects;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;

@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
+import io.braid.cli.catalog.TopicEffects;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.ConfigChanges;

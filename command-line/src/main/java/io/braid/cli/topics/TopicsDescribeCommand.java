@@ -1,5 +1,6 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
@@ -27,7 +28,9 @@ final class TopicsDescribeCommand extends ClientCommand {
     @Option(names = "--all-configs", description = "Include configs that have their default value.")
     private boolean allConfigs;
 
-    @Option(names = "--no-offsets", description = "Omit offsets and sizes, which only the partition leaders know.")
+    @Option(
+            names = "--no-offsets",
+            description = "Omit offsets, sizes and the progress of key indexes, which only the partition leaders know.")
     private boolean noOffsets;
 
     @Override

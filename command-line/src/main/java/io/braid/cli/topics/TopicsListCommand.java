@@ -1,5 +1,6 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.Progress;
 import io.braid.protocol.json.Fields;

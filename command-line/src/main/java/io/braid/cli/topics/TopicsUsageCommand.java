@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.operations.TopicSums;
+import io.braid.cli.catalog.TopicUsage;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;

@@ -3,6 +3,7 @@ package io.braid.cli.users;
 import io.braid.cli.console.CliException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -68,8 +69,9 @@ final class ClientFile {
     /** Escapes a value so that every properties parser can read it, even one that supports only Latin-1. */
     private static String escaped(String value) {
         return value.chars()
-                .mapToObj(c ->
-                        c == '\\' ? "\\\\" : c < ' ' || c > '~' ? "\\u%04x".formatted(c) : String.valueOf((char) c))
+                .mapToObj(c -> c == '\\'
+                        ? "\\\\"
+                        : c < ' ' || c > '~' ? String.format(Locale.ROOT, "\\u%04x", c) : String.valueOf((char) c))
                 .collect(Collectors.joining());
     }
 }

@@ -7,6 +7,7 @@ import static io.braid.cli.backup.BackupSupport.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.archive.point.Parallel;
+import io.braid.broker.node.ScatteredKey;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
@@ -91,7 +92,8 @@ class ClusterRestoreTest {
     }
 
     @Test
-    void schemasKeepTheirIdsAndSettingsAndStillValidate() throws Exception {
+    void schemasAndKeyPlacementsSurviveAndStillApply() throws Exception {
+        ScatteredKey key;
         String point;
         String subjects;
         try (var source = TestNode.start(dir.resolve("source"), BackupSupport.settings(store))) {
@@ -104,6 +106,7 @@ class ClusterRestoreTest {
             braid(source, "topics create t --partitions 1 --config value.schema.validation=payload");
             assertThat(produce(source, "latest").err()).isEmpty();
             subjects = braid(source, "schemas list --deleted --json");
+            key = ScatteredKey.create(source, "keyed");
             point = BackupSupport.create(source);
         }
         try (var restored = restore(point, 1)) {
@@ -116,6 +119,7 @@ class ClusterRestoreTest {
             assertThat(braid(node, "consume t --from-beginning --exit-at-end --decode"))
                     .isEqualTo("7\n7\n");
             assertThat(register(node, "new", "string")).doesNotContainPattern(" id=[123]\\b");
+            key.assertHistoryAndAppend(node);
         }
     }
 
@@ -273,13 +277,16 @@ class ClusterRestoreTest {
             }
             producer.flush();
             AtomicInteger rejected = new AtomicInteger();
+            AtomicBoolean hasPoints = new AtomicBoolean();
             var load = CompletableFuture.runAsync(
-                    () -> reject(source.node(1), 1, count -> rejected.addAndGet(count) >= jobs.size()),
+                    () -> reject(
+                            source.node(1), 1, count -> rejected.addAndGet(count) >= jobs.size() || hasPoints.get()),
                     Parallel.threads(NodeRuntime.SYSTEM));
             for (int count : List.of(20, 100, 200)) {
                 WAIT.until(() -> rejected.get() >= count);
                 points.add(BackupSupport.create(source.node(2)));
             }
+            hasPoints.set(true);
             load.get();
         }
         for (String point : points) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills the broker that drives a half-finished restore. */
+/** Kills the broker that drives a half-finished restore, which replaces a live topic. */
 @Timeout(400)
 class RestoreFailoverTest {
     private static final int RECORDS = 3000;
@@ -50,9 +50,11 @@ class RestoreFailoverTest {
             }
             braid("backup create" + via.get(0));
             braid("topics delete t" + via.get(0));
+            braid("topics create t" + via.get(0));
             Path lastShard = Collections.max(BackupSupport.objects(store, "/shard-"));
             Files.move(lastShard, dir.resolve("hidden"));
-            assertThat(BackupSupport.failure("topics restore t" + via.get(0))).contains("does not exist");
+            assertThat(BackupSupport.failure("topics restore t --replace" + via.get(0)))
+                    .contains("does not exist");
 
             Files.move(dir.resolve("hidden"), lastShard);
             cluster.take(1).kill();

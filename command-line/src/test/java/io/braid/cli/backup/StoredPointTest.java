@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,42 @@ class StoredPointTest {
         assertThat(failure(restore("two") + " --brokers 1,1")).contains("each node.id once");
         assertThat(failure(restore("two") + " --cluster-id a/b")).contains("a/b is invalid");
         assertThat(failure(restore("two") + " --point none")).contains("no restore point none");
+    }
+
+    @Test
+    void restoreBeforeEveryStartKeepsTheData() throws Exception {
+        String restore = restore("node") + " --if-needed --wait --cluster-id ";
+        assertThat(braid(restore + "new")).startsWith("restored");
+        try (TestNode node = start("node");
+                var producer = node.producer()) {
+            producer.send(BackupSupport.record("t", 0, "later")).get();
+        }
+
+        assertThat(failure(restore + "other")).contains("contains the data of a node");
+        assertThat(failure(restore + "new --set node.id=2")).contains("contains the data of a node");
+        assertThat(failure(restore("node") + " --if-needed")).contains("specify --cluster-id");
+        Files.move(source, dir.resolve("unreachable"));
+        assertThat(braid(restore + "new")).startsWith("already restored");
+        try (TestNode node = start("node")) {
+            assertThat(BackupSupport.read(node, "t", 0)).hasSize(111);
+        }
+    }
+
+    @Test
+    void waitingNodeCannotStartUntilAllAreRestored() throws Exception {
+        String options = " --if-needed --wait --cluster-id new --brokers 1,2";
+        FutureTask<String> first = new FutureTask<>(() -> failure(restore("one") + options));
+        Thread waiting = new Thread(first);
+        waiting.start();
+        BackupSupport.WAIT.until(() -> Files.exists(target.resolve("new/restore/node-1.done"))
+                && waiting.getState() == Thread.State.TIMED_WAITING);
+        waiting.interrupt();
+        first.get();
+        assertThatThrownBy(() -> start("one")).hasMessageContaining("run braid restore again");
+
+        braid(restore("two") + options + " --set node.id=2");
+        flip("/shard-"); // The first node has its data, and must not copy it again.
+        assertThat(braid(restore("one") + options)).startsWith("restored");
     }
 
     /** Repeated, because the broker may receive the metadata before or after it registers. */

@@ -8,15 +8,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.node.ReleasedData;
+import io.braid.broker.node.ScatteredKey;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TestSchemaTable;
 import io.braid.cli.CommandLineRun;
+import io.braid.client.ClientConfig;
+import io.braid.client.ClusterClient;
+import io.braid.client.KeyReads;
+import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
 import io.braid.image.SchemaReference;
 import io.braid.image.StoredSchema;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePointsRequest;
@@ -39,6 +49,7 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
@@ -151,6 +162,158 @@ class TopicRestoreTest {
     }
 
     @Test
+    void liveTopicStaysInUseUntilItsReplacementIsComplete() throws Exception {
+        braid(node, "topics create swap.view --config view.of=swap.t");
+        braid(node, "topics create swap.t --partitions 3");
+        String large = "x".repeat(900_000);
+        write("swap.t", 0, "trimmed", "a", large, large, large, "b");
+        write("swap.t", 1, "trimmed");
+        braid(node, "topics trim swap.t:0,1 --before 1");
+        commit("swapper", "swap.t", 2);
+        var restored = read(node, "swap.t", 0);
+        String point = recreate("swap.t");
+        commit("swapper", "swap.t", 1);
+        Map<Path, byte[]> packs = removePacks(point);
+
+        failure("topics restore swap.t --replace --groups");
+        write("swap.t", 0, "meanwhile");
+        braid(node, "topics restores --cancel " + running().name());
+
+        assertThat(read(node, "swap.t", 0).values()).containsExactly("live", "meanwhile");
+        assertThat(committed("swapper", "swap.t").offset()).isEqualTo(1);
+        assertThat(image().topicNames(Restore.STAGED, "")).isEmpty();
+
+        failure("topics restore swap.t --replace --groups");
+        putBack(packs);
+        try (var viewer = node.consumer()) {
+            viewer.assign(viewer.partitionsFor("swap.view").stream()
+                    .map(one -> new TopicPartition(one.topic(), one.partition()))
+                    .toList());
+            viewer.endOffsets(viewer.assignment()).forEach(viewer::seek);
+            assertThat(braid(node, "topics restore swap.t --replace --groups")).contains("state=done", "offsets=1");
+
+            List<String> seen = new ArrayList<>();
+            WAIT.until(() -> {
+                viewer.poll(Duration.ofMillis(20)).forEach(one -> seen.add(new String(one.value(), UTF_8)));
+                return seen.contains("b");
+            });
+            assertThat(seen).containsOnlyOnce("a");
+        }
+        assertThat(read(node, "swap.t", 0)).isEqualTo(restored);
+        write("swap.t", 1, "new");
+        assertThat(read(node, "swap.t", 1)).isEqualTo(Map.of(1L, "new"));
+        assertThat(committed("swapper", "swap.t").offset()).isEqualTo(2);
+        assertThat(image().topicNames(Restore.STAGED, "")).isEmpty();
+    }
+
+    @Test
+    void restoreReplacesOnlyTheTopicsThatExistedAtItsStart() throws Exception {
+        braid(node, "topics create r.view --config view.of=r.gone");
+        for (String topic : List.of("r.again", "r.free", "r.gone")) {
+            write(topic, 0, "old");
+        }
+        String point = recreate("r.again", "r.gone", "r.view");
+        braid(node, "topics delete r.free");
+        Map<Path, byte[]> packs = removePacks(point);
+        String restore = "topics restore --prefix r. --replace --point " + point;
+        failure(restore);
+        braid(node, "topics delete r.again r.gone");
+        write("r.again", 0, "newest");
+        putBack(packs);
+
+        assertThat(failure(restore)).contains("r.again was not restored");
+
+        assertThat(read(node, "r.again", 0).values()).containsExactly("newest");
+        assertThat(read(node, "r.free", 0).values()).containsExactly("old");
+        assertThat(read(node, "r.gone", 0).values()).containsExactly("old");
+        assertThat(configs("r.view")).containsEntry("view.of", "r.gone");
+        assertThat(image().topicNames(Restore.STAGED, "")).isEmpty();
+    }
+
+    @Test
+    void swappedTopicIsCompletedWithoutTheStore() throws Exception {
+        braid(node, "topics create late --partitions 2");
+        write("late", 0, "old");
+        String point = recreate("late");
+        Map<Path, byte[]> packs = removePacks(point);
+        failure("topics restore late --replace");
+        putBack(packs);
+        braid(node, "quotas set --prefix late --partitions 1");
+        assertThat(failure("topics restore late --replace")).contains("may have 1 partitions");
+        assertThat(read(node, "late", 0).values()).containsExactly("live");
+
+        // Swaps like a driver that then fails together with the store.
+        Restore restore = running();
+        Uuid id = restore.twinOf(
+                image().topicsWithPrefix(restore.stagedPrefix()).get(0).id());
+        var creation =
+                new Command.CreateTopics(List.of(NewTopic.of(id, "late", 2, 1, Map.of())), PoolPolicy.DEFAULT, false);
+        braid(node, "quotas set --prefix late --partitions 2");
+        removePacks(point);
+        new TestMoves(node)
+                .submit(new Command.CreateRestoredTopics(
+                        restore.id(),
+                        List.of(image().topic("late").orElseThrow().id()),
+                        creation));
+        assertThat(braid(node, "topics restores --cancel " + restore.name())).contains("state=incomplete");
+
+        putBack(packs);
+        assertThat(read(node, "late", 0).values()).containsExactly("old");
+    }
+
+    @Test
+    void pointWithKnownDamageReplacesNothing() throws Exception {
+        write("marked", 0, "old");
+        String point = recreate("marked");
+        Map<Path, byte[]> packs = removePacks(point);
+        failure("backup verify " + point);
+
+        for (String options : List.of("", " --dry-run")) {
+            assertThat(failure("topics restore marked --replace" + options)).contains(point + " is damaged");
+        }
+        assertThat(run("", "topics restore marked --to marked-copy --dry-run").err())
+                .contains("may get stuck");
+
+        assertThat(image().restores().running()).isEmpty();
+        putBack(packs);
+        braid(node, "backup verify " + point);
+    }
+
+    @Test
+    void olderMetadataVersionReplacesNothing() throws Exception {
+        Path data = Files.createDirectory(dir.resolve("old-data"));
+        ReleasedData.unpack("release-1-node.zip", data);
+        try (TestNode old =
+                TestNode.start(data, BackupSupport.settings(Files.createDirectory(dir.resolve("old-store"))))) {
+            new TestMoves(old).submit(new Command.RaiseMetadataVersion(MetadataVersion.ONLINE_RESTORES));
+            BackupSupport.create(old);
+            braid(old, "topics create taken");
+
+            assertThat(BackupSupport.failure(
+                            "topics restore words --to taken --replace --bootstrap " + old.bootstrap()))
+                    .contains("requires metadata.version 16");
+            assertThat(braid(old, "topics restore words --to free --replace")).contains("state=done");
+        }
+    }
+
+    @Test
+    void onlyAUserAtATerminalConfirmsAReplacement() throws Exception {
+        write("asked", 0, "old");
+        recreate("asked");
+
+        System.setProperty("braid.terminals", "012");
+        try {
+            assertThat(run("no\n", "topics restore asked --replace").err())
+                    .contains("replaces the topic asked", "(now about 1)", "nothing was changed");
+            assertThat(read(node, "asked", 0).values()).containsExactly("live");
+            assertThat(run("yes\n", "topics restore asked --replace").out()).contains("state=done");
+            assertThat(run("", "topics restore asked --replace").code()).isZero();
+        } finally {
+            System.clearProperty("braid.terminals");
+        }
+    }
+
+    @Test
     void prefixRestoreKeepsExistingTopicsAndCarriesRulesAndViews() throws Exception {
         braid(node, "rules set p. max.message.bytes=7000");
         braid(node, "topics create p.view --config view.of=p.t");
@@ -228,6 +391,27 @@ class TopicRestoreTest {
     }
 
     @Test
+    void keysWaitForTheRestoreAndKeepTheirPlacement() throws Exception {
+        ScatteredKey key = ScatteredKey.create(node, "keyed");
+        Map<Path, byte[]> packs = removePacks(recreate("keyed"));
+        failure("topics restore keyed --to keyed-copy");
+        try (var client =
+                ClusterClient.open(ClientConfig.builder(node.bootstrap()).build())) {
+            KeyQuery query = KeyQuery.history("keyed-copy", "k".getBytes(UTF_8), 10);
+            WAIT.untilAsserted(() -> assertThatThrownBy(KeyReads.read(client, query, Duration.ofMillis(200))::join)
+                    .hasStackTraceContaining("is being restored"));
+        } finally {
+            putBack(packs);
+        }
+
+        braid(node, "topics restore keyed --to keyed-copy");
+        braid(node, "topics restore keyed --replace");
+
+        new ScatteredKey("keyed-copy").assertHistoryAndAppend(node);
+        key.assertHistoryAndAppend(node);
+    }
+
+    @Test
     void compactedTopicKeepsItsGaps() throws Exception {
         braid(
                 node,
@@ -295,10 +479,7 @@ class TopicRestoreTest {
         braid(node, "topics delete slow");
         Map<Path, byte[]> packs = removePacks(point);
         assertThat(failure("topics restore slow --to canceled")).contains("does not exist", "--cancel");
-        braid(
-                node,
-                "topics restores --cancel "
-                        + image().restores().running().get(0).name());
+        braid(node, "topics restores --cancel " + running().name());
         assertThat(image().topic("canceled")).isEmpty();
         failure("topics restore slow --groups");
 
@@ -372,6 +553,24 @@ class TopicRestoreTest {
         braid(node, restore);
 
         assertThat(read(node, "survivor", 0).values()).containsExactly("a");
+    }
+
+    /** Creates a restore point, and then gives each name to a new topic with the record "live". */
+    private static String recreate(String... topics) {
+        String point = BackupSupport.create(node);
+        for (String topic : topics) {
+            braid(node, "topics delete " + topic);
+            write(topic, 0, "live");
+        }
+        return point;
+    }
+
+    private static Restore running() {
+        return image().restores().running().get(0);
+    }
+
+    private static CommandLineRun run(String input, String words) {
+        return CommandLineRun.withInput(input, (words + " --bootstrap " + node.bootstrap()).split(" "));
     }
 
     private static Map<Path, byte[]> removePacks(String point) throws IOException {

@@ -3,7 +3,8 @@ package io.braid.cli.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.braid.broker.node.ThreeNodes;
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +26,8 @@ class QuorumCommandsTest {
 
     @Test
     void controllersAreShownAndRemoved(@TempDir Path directory) throws Exception {
-        try (ThreeNodes nodes = new ThreeNodes(directory).startAll();
-                Admin admin = nodes.admin()) {
+        try (TestCluster<TestNode> nodes = TestCluster.inThisJvm(directory, 3)) {
+            Admin admin = nodes.admin();
             CommandLineRun status = CommandLineRun.of("quorum", "status", "--controller", nodes.controller(1));
             assertThat(status.code()).isZero();
             assertThat(status.out())
@@ -64,7 +65,7 @@ class QuorumCommandsTest {
     }
 
     /** Returns the leader's metadata version as the command line reports it. */
-    private static long describedVersion(ThreeNodes nodes) {
+    private static long describedVersion(TestCluster<TestNode> nodes) {
         String out = CommandLineRun.of("quorum", "status", "--controller", nodes.controller(1))
                 .out();
         return Long.parseLong(out.replaceAll("(?s).*metadata-version=(\\d+).*", "$1"));

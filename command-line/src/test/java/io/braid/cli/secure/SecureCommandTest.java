@@ -3,12 +3,18 @@ package io.braid.cli.secure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import io.braid.broker.tls.CertificateAuthority;
+import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.cli.CommandLineRun;
 import io.braid.cli.console.ExitCode;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +115,64 @@ class SecureCommandTest {
         assertThat(after).isEqualTo(before);
         assertThat(Files.readString(node.resolve("clients.pem"))).isNotEqualTo(certificate);
         assertThat(made().resolve("b.example").resolve("clients.pem")).exists();
+    }
+
+    @Test
+    void runWithoutArgumentsRenewsEveryNodeWithItsNamesAndExtendsAnExpiringCa() throws Exception {
+        secure("a.example", "10.0.0.2", "--name", "kafka.example");
+        Identity ca = identity(made(), "authority");
+        Identity expiring = CertificateAuthority.of(ca)
+                .renewed(Instant.now(), Duration.ofDays(800))
+                .identity();
+        Files.writeString(made().resolve("authority.pem"), expiring.certificatePem());
+        Path client = made().resolve("client.properties");
+        Files.writeString(
+                client,
+                "ssl.truststore.certificates=" + expiring.certificatePem().replace('\n', ' '));
+        X509Certificate old = identity(made().resolve("10.0.0.2"), "node").certificate();
+
+        assertThat(secure().out()).contains("Extended the CA in " + made().resolve("authority.pem"));
+
+        X509Certificate renewed = identity(made().resolve("10.0.0.2"), "node").certificate();
+        assertThat(renewed).isNotEqualTo(old);
+        assertThat(renewed.getSubjectAlternativeNames()).containsExactlyElementsOf(old.getSubjectAlternativeNames());
+        assertThat(made().resolve("localhost")).doesNotExist();
+        Identity extended = identity(made(), "authority");
+        assertThat(extended.certificate().getNotAfter()).isAfter(renewed.getNotAfter());
+        assertThat(extended.certificate().getPublicKey())
+                .isEqualTo(ca.certificate().getPublicKey());
+        assertThat(extended.certificate().getSubjectX500Principal())
+                .isEqualTo(ca.certificate().getSubjectX500Principal());
+        assertThat(client).content().contains(extended.certificatePem().strip().replace('\n', ' '));
+    }
+
+    @Test
+    void healthReportsAnExpiringCertificateUntilTheCommandRunsAgain() throws Exception {
+        secure();
+        Identity expiring = CertificateAuthority.of(identity(made(), "authority"))
+                .issue(
+                        "localhost",
+                        List.of("localhost", "127.0.0.1"),
+                        Instant.now().minusSeconds(60),
+                        Duration.ofDays(1));
+        Files.writeString(made().resolve("localhost/clients.pem"), expiring.keyPem() + expiring.certificatePem());
+        try (TestNode node = TestNode.start(directory.resolve("data"), settings("localhost"))) {
+            CommandLineRun health = run(node, "health", "--strict");
+            assertThat(health.out()).contains("a certificate in ssl.keystore.location expires in 23 hours");
+            assertThat(health.code()).isEqualTo(ExitCode.FAILED);
+
+            secure();
+
+            Waits.await("the renewal")
+                    .untilAsserted(() -> assertThat(run(node, "health").out())
+                            .contains("running=1")
+                            .doesNotContain("certificate"));
+        }
+    }
+
+    private static Identity identity(Path directory, String name) throws Exception {
+        return Identity.read(
+                Files.readString(directory.resolve(name + ".key")), Files.readString(directory.resolve(name + ".pem")));
     }
 
     private String[] settings(String host) throws Exception {

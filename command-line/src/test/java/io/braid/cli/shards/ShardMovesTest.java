@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.ReplicaContents;
+import io.braid.broker.node.ScatteredKey;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
@@ -174,6 +175,7 @@ class ShardMovesTest {
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of());
             cluster.awaitInSync(TOPIC, 1);
+            ScatteredKey key = ScatteredKey.create(cluster.node(1), "keyed");
             assertThat(done("shards", "throttle")).contains("broker=1 bytes-per-second=unlimited at-once=4");
             assertThat(braid("shards", "throttle", "--rate", "0").err()).contains("replica.catch.up.bytes.per.second");
             done("shards", "throttle", "--rate", "65536");
@@ -191,6 +193,9 @@ class ShardMovesTest {
                         .contains("\"bytes-per-second\":100000000", "\"at-once\":2");
                 records.check(client);
             }
+            int to = replicas().iterator().next();
+            cluster.await(key.topic(), p -> p.leader() != null && p.leader().id() == to);
+            key.assertHistoryAndAppend(cluster.node(to));
             assertThat(done("shards", "elect", "--all", "--unclean")).isEmpty();
             done("shards", "throttle", "--reset");
             POLL.untilAsserted(() -> assertThat(done("shards", "throttle"))

@@ -122,7 +122,7 @@ final class Session {
         String path = words.get(1);
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address("admin") + path))
                 .method(words.get(0), HttpRequest.BodyPublishers.ofString(body));
-        if (path.startsWith("/v1/")) {
+        if (path.matches("/(v1|subjects|schemas|config)\\b.*")) {
             request.header("Authorization", "Basic d2ViOnNlY3JldA=="); // web:secret, a user that the transcripts create
         }
         if (!body.isEmpty()) {

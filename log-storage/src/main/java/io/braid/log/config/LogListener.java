@@ -1,6 +1,7 @@
 package io.braid.log.config;
 
 import java.nio.file.Path;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Receives the events of the logs in a directory, for logging and metrics. Methods are called on the thread where the
@@ -39,6 +40,12 @@ public interface LogListener {
 
     /** Called after a scan of a log's sealed segments, with their total size and the size of their dead batches. */
     default void onSegmentsScanned(int shard, long bytes, long deadBytes) {}
+
+    /** Called when a key index is discarded because it is corrupt or does not match the log. It is then built again. */
+    default void onKeyIndexDiscarded(int shard, String reason) {}
+
+    /** Called at each tenth of a large topic's existing records that the key index has read, up to 100 percent. */
+    default void onKeyIndexProgress(int shard, Uuid topicId, int percent) {}
 
     /** Called when the directory stops or resumes accepting batches. */
     default void onWritable(Path directory, boolean writable, long freeBytes) {}

@@ -60,6 +60,8 @@ public final class LogSnapshot implements AutoCloseable {
 
     private final Map<String, Source> sources = new LinkedHashMap<>();
     private List<Path> keptBlocks = List.of();
+    private Optional<String> keyManifest = Optional.empty();
+    private List<Path> keyRuns = List.of();
     private SnapshotManifest manifest;
     private boolean closed;
 
@@ -107,6 +109,12 @@ public final class LogSnapshot implements AutoCloseable {
         return this;
     }
 
+    /** Adds a key index that matches the log. Call this before {@link #manifest}. */
+    public synchronized void includeKeyIndex(String manifestText, List<Path> runFiles) {
+        keyManifest = Optional.of(manifestText);
+        keyRuns = runFiles;
+    }
+
     /** Returns the catalog whose objects the files depend on, if the log has an archive. */
     public Optional<Catalog> catalog() {
         return archive.state().exists() ? Optional.of(archive.catalog()) : Optional.empty();
@@ -140,6 +148,7 @@ public final class LogSnapshot implements AutoCloseable {
                 for (int i = 0; i < segments.size(); i++) {
                     addSegment(segments.get(i), lengths.get(i), found);
                 }
+                addKeyIndex(found);
                 if (files.exists()) {
                     // The log can raise its format version at any time. Read last, it covers all other files.
                     found.add(0, file(files.properties(), Files.readAllBytes(files.properties())));
@@ -195,6 +204,21 @@ public final class LogSnapshot implements AutoCloseable {
         }
         for (Path blocks : keptBlocks) {
             found.add(file(blocks));
+        }
+    }
+
+    /** Omits an index that cannot be read, because the follower can build its own. */
+    private void addKeyIndex(List<SnapshotFile> found) {
+        int before = found.size();
+        try {
+            for (Path run : keyRuns) {
+                found.add(file(run));
+            }
+            if (keyManifest.isPresent()) {
+                found.add(file(files.keyManifest(), keyManifest.get().getBytes(StandardCharsets.ISO_8859_1)));
+            }
+        } catch (IOException e) {
+            found.subList(before, found.size()).clear();
         }
     }
 

@@ -30,7 +30,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private static final String PART_SUFFIX = ".part";
 
     private final SnapshotSwitch snapshotSwitch;
-    private final Runnable checkNotOpen;
+    private final Runnable beforeSwitch;
     private final FileStep step;
     private final Deque<SnapshotFile> missing = new ArrayDeque<>();
     private final CRC32C crc = new CRC32C();
@@ -41,16 +41,16 @@ public final class SnapshotInstall implements AutoCloseable {
     /**
      * Starts an install, reusing the files that an earlier one completed.
      *
-     * @param checkNotOpen throws if the shard is open
+     * @param beforeSwitch runs before the copy replaces the log, and throws if the shard is open
      */
     public SnapshotInstall(
             DirectoryState directory,
             SnapshotSwitch snapshotSwitch,
             SnapshotManifest manifest,
-            Runnable checkNotOpen,
+            Runnable beforeSwitch,
             FileStep step)
             throws IOException {
-        this.checkNotOpen = checkNotOpen;
+        this.beforeSwitch = beforeSwitch;
         this.snapshotSwitch = snapshotSwitch;
         this.step = step;
         if (!Files.isDirectory(snapshotSwitch.copy())) {
@@ -175,7 +175,7 @@ public final class SnapshotInstall implements AutoCloseable {
         if (!missing.isEmpty() || finished) {
             throw new IllegalStateException(missing.size() + " files are missing, finished=" + finished);
         }
-        checkNotOpen.run();
+        beforeSwitch.run();
         snapshotSwitch.commit(step);
         finished = true;
     }

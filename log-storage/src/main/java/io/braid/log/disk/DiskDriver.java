@@ -1,6 +1,7 @@
 package io.braid.log.disk;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Path;
 
 /** The disk operations that need native code, so that a path's file system cannot provide them. Thread-safe; blocks. */
@@ -10,6 +11,11 @@ public interface DiskDriver {
 
     /** Allocates the blocks of a range and extends the file to cover it. Returns false if that fails for any reason. */
     boolean allocate(Path file, long from, long bytes) throws IOException;
+
+    /** Returns whether a write needs new blocks even in an allocated range, so that {@link #allocate} guarantees no space. */
+    default boolean copiesOnWrite(FileStore store) {
+        return false;
+    }
 
     /** Opens a queue in a directory that has no segment files. */
     DocumentQueue openQueue(Path directory, int firstSegment) throws IOException;

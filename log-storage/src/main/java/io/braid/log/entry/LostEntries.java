@@ -1,7 +1,7 @@
 package io.braid.log.entry;
 
 /**
- * A range of flushed entries that recovery could not find. A replica with such a gap must not be leader or in sync
+ * A range of flushed or witnessed entries that recovery could not find. A replica with such a gap must not be leader or in sync
  * until it has been repaired from another replica.
  *
  * @param fromLsn the first lost LSN

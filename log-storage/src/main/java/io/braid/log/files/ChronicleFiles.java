@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
+import java.util.Locale;
 
 /**
  * The names of segment files while Chronicle writes to them. Chronicle requires date-based names, so ordinal 6 becomes
@@ -16,7 +17,7 @@ public final class ChronicleFiles {
     public static final String PATTERN = "yyyyMMdd-HHmmss'S'";
 
     private static final DateTimeFormatter NAMES =
-            DateTimeFormatter.ofPattern(PATTERN).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern(PATTERN, Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private ChronicleFiles() {}
 

@@ -105,6 +105,16 @@ public final class DirectoryState {
         }
     }
 
+    /**
+     * Called when a log allocates space for its next appends. A copy-on-write file system does not set that space aside, so only
+     * the minimum free space prevents a fault in mapped memory, and a fast log could use it up between two polls.
+     */
+    public void onAllocated() {
+        if (driver.copiesOnWrite(store)) {
+            pollSpace();
+        }
+    }
+
     private synchronized void reserve() throws IOException {
         long bytes = Math.min(RESERVE_BYTES, config.minFreeBytes());
         Path file = path.resolve(RESERVE_FILE);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,6 +53,8 @@ public final class LogFiles implements SegmentStore {
     private static final String NEWEST_VERSION = "3";
 
     private static final String RUN_PREFIX = "state-";
+    private static final String KEY_MANIFEST = "keys";
+    private static final String KEY_RUN_PREFIX = "keys-";
 
     /** The suffix of files that are deleted on restart. */
     public static final String TEMPORARY = ".tmp";
@@ -60,7 +63,7 @@ public final class LogFiles implements SegmentStore {
     private static final Pattern INDEX = Pattern.compile("(\\d{20})-(\\d{10})(?:-(\\d{10}))?\\.idx");
     private static final Pattern SORTED = Pattern.compile("sorted-\\d{10}\\.(log|idx)");
     private static final Pattern COMPACTED = Pattern.compile("compacted-\\d{10}-\\d{10}\\.(log|idx)");
-    private static final Pattern RUN = Pattern.compile(RUN_PREFIX + "[0-9a-f]{16}");
+    private static final Pattern RUN = Pattern.compile("(" + RUN_PREFIX + "|" + KEY_RUN_PREFIX + ")[0-9a-f]{16}");
     private static final Pattern TAG = Pattern.compile("[0-9a-f]{8}");
     private static final Pattern CHECKPOINT = Pattern.compile("checkpoint-(\\d{20})");
 
@@ -112,7 +115,7 @@ public final class LogFiles implements SegmentStore {
      * gets a fresh directory named after its first segment, because Chronicle would write to any files that it finds.
      */
     public Path queue(int firstSegment) {
-        return directory.resolve(String.format("%s%010d", QUEUE_PREFIX, firstSegment));
+        return directory.resolve(String.format(Locale.ROOT, "%s%010d", QUEUE_PREFIX, firstSegment));
     }
 
     public Path properties() {
@@ -124,6 +127,7 @@ public final class LogFiles implements SegmentStore {
         return name.equals(PROPERTIES)
                 || name.equals(MANIFEST)
                 || name.equals(ARCHIVE)
+                || name.equals(KEY_MANIFEST)
                 || ShardObjects.ownerOf(name).isPresent()
                 || name.equals(LEGACY_COMPACTED)
                 || SORTED.matcher(name).matches()
@@ -139,12 +143,12 @@ public final class LogFiles implements SegmentStore {
     }
 
     public Path sealed(long firstLsn, int segment) {
-        return directory.resolve(String.format("%020d-%010d%s", firstLsn, segment, LOG_SUFFIX));
+        return directory.resolve(String.format(Locale.ROOT, "%020d-%010d%s", firstLsn, segment, LOG_SUFFIX));
     }
 
     /** Returns the file of a sorted segment. */
     public Path sorted(int number) {
-        return directory.resolve(String.format("sorted-%010d%s", number, LOG_SUFFIX));
+        return directory.resolve(String.format(Locale.ROOT, "sorted-%010d%s", number, LOG_SUFFIX));
     }
 
     /** Returns whether the file is a sorted segment with an embedded index. */
@@ -163,7 +167,7 @@ public final class LogFiles implements SegmentStore {
 
     /** Returns the file name of a segment rewritten by release 83ae5b0. */
     public static String rewrittenName(long firstLsn, int segment, int rewrite) {
-        return String.format("%020d-%010d-%010d%s", firstLsn, segment, rewrite, LOG_SUFFIX);
+        return String.format(Locale.ROOT, "%020d-%010d-%010d%s", firstLsn, segment, rewrite, LOG_SUFFIX);
     }
 
     /** Returns the file that records how far the archive has replaced the segments. */
@@ -181,12 +185,22 @@ public final class LogFiles implements SegmentStore {
     }
 
     public Path checkpoint(long lsn) {
-        return directory.resolve(String.format("checkpoint-%020d", lsn));
+        return directory.resolve(String.format(Locale.ROOT, "checkpoint-%020d", lsn));
     }
 
     /** Returns the store of the runs that hold the log's tables; see {@link RunFiles#RunFiles}. */
     public RunFiles runs(BiConsumer<Path, String> onCorrupt) {
         return new RunFiles(directory, RUN_PREFIX, random, onCorrupt);
+    }
+
+    /** Returns the file that names the runs of the key index. */
+    public Path keyManifest() {
+        return directory.resolve(KEY_MANIFEST);
+    }
+
+    /** Like {@link #runs}, for the key index. */
+    public RunFiles keyRuns(BiConsumer<Path, String> onCorrupt) {
+        return new RunFiles(directory, KEY_RUN_PREFIX, random, onCorrupt);
     }
 
     /** Returns the checkpoint files, newest first. */
@@ -360,7 +374,7 @@ public final class LogFiles implements SegmentStore {
                         "shard",
                         String.valueOf(shard),
                         "tag",
-                        String.format("%08x", tag)));
+                        String.format(Locale.ROOT, "%08x", tag)));
     }
 
     /**

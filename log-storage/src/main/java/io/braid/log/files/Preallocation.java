@@ -2,6 +2,7 @@ package io.braid.log.files;
 
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -55,10 +56,9 @@ public final class Preallocation {
     }
 
     public static boolean isNoSpace(IOException e) {
-        String message = String.valueOf(e.getMessage());
         return e instanceof LogFullException
-                || message.contains("No space left")
-                || message.contains("Disk quota exceeded");
+                || SystemError.NO_SPACE.matches(e)
+                || SystemError.QUOTA_EXCEEDED.matches(e);
     }
 
     /** Allocates the blocks of a range, which must hold no data because it may be overwritten with zeros. */
@@ -84,7 +84,7 @@ public final class Preallocation {
         }
     }
 
-    /** The fallback for file systems without fallocate. */
+    /** The fallback for systems without fallocate. */
     private static void writeZeros(Path file, long from, long to) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocate(64 << 10);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -14,6 +14,13 @@ final class CompactedPartitionIndex extends PartitionIndex {
     private final PartitionIndex appended;
     private final CompactedSegments segments;
     private final PartitionKey key;
+
+    /**
+     * A lower bound of the compacted end. The archive's runs can replace batches that a replica still indexes in memory,
+     * and those may include aborted records whose transactions are no longer listed.
+     */
+    private final long knownEnd;
+
     private volatile Parts parts;
 
     /**
@@ -29,6 +36,30 @@ final class CompactedPartitionIndex extends PartitionIndex {
         this.appended = new PartitionIndex(snapshot, key, newestSegment, newestRow);
         this.segments = segments;
         this.key = key;
+        this.knownEnd = 0;
+    }
+
+    private CompactedPartitionIndex(CompactedPartitionIndex other, long knownEnd) {
+        super(other);
+        this.appended = other.appended;
+        this.segments = other.segments;
+        this.key = other.key;
+        this.knownEnd = knownEnd;
+    }
+
+    @Override
+    public PartitionIndex compactedBelow(long offset) {
+        return offset <= knownEnd ? this : new CompactedPartitionIndex(this, offset);
+    }
+
+    @Override
+    public PartitionIndex over(SegmentIndexes now, int lastInFile) {
+        return super.over(now, lastInFile).compactedBelow(knownEnd);
+    }
+
+    @Override
+    public long positionInNewestSegment(long offset) {
+        return offset < knownEnd ? -1 : super.positionInNewestSegment(offset);
     }
 
     private Parts parts() throws IOException {
@@ -73,9 +104,9 @@ final class CompactedPartitionIndex extends PartitionIndex {
 
     @Override
     public BatchCursor from(long offset) throws IOException {
-        return offset >= oldestOffsetInMemory()
-                ? appended.from(
-                        offset) // in-memory segments are neither compacted nor deleted while this view is in use
+        // In-memory segments are not deleted while this view is in use.
+        return offset >= Math.max(knownEnd, oldestOffsetInMemory())
+                ? appended.from(offset)
                 : verified(all -> all.from(offset)).verifiedBy(segments);
     }
 

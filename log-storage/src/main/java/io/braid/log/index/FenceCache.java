@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -9,7 +10,7 @@ import java.util.Set;
  */
 final class FenceCache {
     /** The cache of this process. With a 1 GiB heap it covers about 2 GiB of index files. */
-    static final FenceCache SHARED = new FenceCache(Runtime.getRuntime().maxMemory() / 64);
+    static final FenceCache SHARED = ofProcess();
 
     /** Holds the fences of one index while they are cached. */
     static final class Slot {
@@ -44,5 +45,9 @@ final class FenceCache {
             bytes -= slot.fences.heapBytes();
             slot.fences = null;
         }
+    }
+
+    private static FenceCache ofProcess() {
+        return new FenceCache(MemoryShare.INDEX_FENCES.bytes());
     }
 }

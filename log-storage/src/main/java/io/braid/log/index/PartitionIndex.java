@@ -34,6 +34,11 @@ public class PartitionIndex {
         return segments.over(now, lastInFile).of(key, newestSegment, newestRow);
     }
 
+    /** Returns this index for a partition that is known to be compacted below an offset. Never blocks. */
+    public PartitionIndex compactedBelow(long offset) {
+        return this;
+    }
+
     private PartitionChain chain() {
         return new PartitionChain(segments, key, newestSegment, newestRow);
     }

@@ -2,6 +2,7 @@ package io.braid.log.inspect;
 
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.LogFiles;
+import io.braid.log.keys.KeyIndex;
 import io.braid.log.recovery.LogTag;
 import io.braid.log.sorted.IndexFile;
 import io.braid.log.sorted.ManifestFile;
@@ -71,6 +72,9 @@ public final class LogInspection {
 
     private void inspect() throws IOException {
         int tag = tag();
+        KeyIndex.verify(files)
+                .ifPresent(problem -> visitor.onProblem(
+                        new LogProblem(files.keyManifest(), 0, problem + "; the node will rebuild the key index")));
         Optional<Checkpoint> checkpoint = checkpoints();
         try {
             inspect(tag, checkpoint);

@@ -40,6 +40,8 @@ final class AppendedOrder {
     private long position;
     /** The end of the document that contains the current position, or 0 if a frame header comes next. */
     private long documentEnd;
+    /** Whether the last chunk ended in a large unwanted batch. The next batch is likely similar, so only its start is read. */
+    private boolean skipping;
 
     /**
      * Reads from {@code fromLsn} and returns the LSN of the first unread entry. The caller holds a reference to the
@@ -74,7 +76,7 @@ final class AppendedOrder {
     private long readOn(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
         long endLsn = Math.min(extent.endLsn(), pass.endLsn());
         long chunkBytes = Math.max(MIN_CHUNK_BYTES, Math.min(CHUNK_BYTES, pass.bytesLeft()));
-        long wanted = chunkBytes;
+        long wanted = skipping ? MIN_CHUNK_BYTES : chunkBytes;
         while (lsn < endLsn && pass.canContinue()) {
             long left = extent.endPosition() - position;
             long length = Math.min(wanted, left);
@@ -84,7 +86,8 @@ final class AppendedOrder {
             if (position == from && length == left && lsn < endLsn && pass.canContinue()) {
                 throw corruption("no entry with LSN " + lsn + " at position " + position);
             }
-            wanted = Math.max(needed, position == from ? 2 * wanted : chunkBytes);
+            skipping = position - from >= length + MIN_CHUNK_BYTES;
+            wanted = skipping ? MIN_CHUNK_BYTES : Math.max(needed, position == from ? 2 * wanted : chunkBytes);
             // Entries before the first requested one are free, so that even a small pass makes progress.
             pass.onRead(lsn <= Math.max(fromEntry, fromLsn) ? 0 : position - from);
         }

@@ -11,6 +11,7 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -166,6 +167,28 @@ public final class BatchRun {
             if (!done) {
                 parts.forEach(FetchedRecords.Part::release);
             }
+        }
+    }
+
+    /** Passes the batch of a run of one to a reader. The caller holds a reference to the file. */
+    <T> T withOnlyBatch(SegmentFile file, boolean mayBeCold, PartitionView.BatchUse<T> use) throws IOException {
+        FetchedRecords records = read(file, mayBeCold, PooledByteBufAllocator.DEFAULT);
+        try {
+            if (records.parts().get(0) instanceof FetchedRecords.Bytes bytes) {
+                return use.onBatch(bytes.buffer().nioBuffer());
+            }
+            if (file.mapping().covers(positions[0], sizes[0])) {
+                return use.onBatch(file.mapping().range(positions[0], sizes[0]));
+            }
+            ByteBuffer copy = ByteBuffer.allocate(sizes[0]);
+            file.readFully(copy, positions[0]);
+            return use.onBatch(copy.flip());
+        } catch (InternalError e) {
+            // The JVM throws this when a mapped page cannot be read.
+            throw new CorruptBatchException(
+                    "cannot read segment " + segment + " at position " + positions[0] + ": " + e);
+        } finally {
+            records.release();
         }
     }
 

@@ -7,10 +7,14 @@ import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.PartitionIndex;
 import io.braid.log.remote.NotCachedException;
+import io.braid.log.remote.ObjectReader;
+import io.braid.log.remote.Urgency;
+import io.braid.log.rows.RowCursor;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSet;
+import io.braid.log.state.WouldBlockException;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -37,6 +41,9 @@ public final class PartitionView implements ReadableRecords {
 
     /** Returned by {@link #findBatch} when it reaches its search limit; the batch may exist. */
     public static final long GAVE_UP = -1;
+
+    /** Lets {@link #withBatch} wait for the disk. */
+    public static final int MAY_BLOCK = -1;
 
     /** The maximum number of batches, from any producer, that {@link #findBatch} examines. */
     private static final int SEARCHED_BATCHES = 100;
@@ -182,6 +189,85 @@ public final class PartitionView implements ReadableRecords {
                 runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
             }
             return runs.size() == 1 ? view.read(runs.get(0), alloc) : view.read(runs, alloc);
+        });
+    }
+
+    /** Receives the result of {@link #withBatch}, possibly more than once. */
+    public interface BatchUse<T> {
+        /** Receives a verified batch, from index 0 to the limit of a buffer that is valid only during the call. */
+        T onBatch(ByteBuffer batch) throws IOException;
+
+        /** Reports that no batch has the offset, or any later one below {@code nextOffset}. */
+        T onGap(long nextOffset);
+    }
+
+    /**
+     * Reads the batch that contains an offset, without a copy if it is in memory.
+     *
+     * @param stableOffset the last stable offset of the snapshot. If compaction has passed it since, a later record may
+     *     have replaced this one, and the view is stale
+     * @param maxInlineBytes the size of the largest batch that a thread may read if it must not block, or {@link
+     *     #MAY_BLOCK}
+     * @param nowNs a monotonic time
+     * @throws WouldBlockException if the batch is larger, or may not be in memory
+     */
+    public <T> T withBatch(long offset, long stableOffset, int maxInlineBytes, long nowNs, BatchUse<T> use)
+            throws IOException {
+        boolean mayBlock = maxInlineBytes == MAY_BLOCK;
+        return lookup(view -> {
+            if (view != this && !mayBlock) {
+                throw new WouldBlockException();
+            }
+            if (view != this && view.index.compactedEnd() > Math.min(firstAbortMarker, stableOffset)) {
+                throw new SegmentDeletedException("the partition was compacted after the view was taken");
+            }
+            List<BatchRun> runs = RowCursor.tracked(
+                    nowNs, mayBlock, () -> BatchRun.collect(view.index.from(offset), 0, true, nextOffset));
+            if (runs.isEmpty() || runs.get(0).baseOffset() > offset) {
+                return use.onGap(runs.isEmpty() ? nextOffset : runs.get(0).baseOffset());
+            }
+            if (mayBlock && view.segments.mayReadArchive()) {
+                runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
+            }
+            BatchRun run = runs.get(0);
+            return view.withFile(run.segment(), (segment, file) -> {
+                boolean mayBeCold = segment.mayBeCold(run.position());
+                int size = (int) (run.end() - run.position());
+                boolean mayWait = !mayBlock && mayBeCold && !(file.isMapped() && file.resident(run.position(), size));
+                if (mayWait || (!mayBlock && size > maxInlineBytes)) {
+                    throw new WouldBlockException();
+                }
+                return run.withOnlyBatch(file, mayBeCold, use);
+            });
+        });
+    }
+
+    /**
+     * Starts to load the batch at an offset from the disk or the object store, and returns false if that is unnecessary or
+     * impossible. Blocks on index files.
+     */
+    public boolean prefetch(long offset) throws IOException {
+        return lookup(view -> {
+            BatchCursor batch = view.index.from(offset);
+            if (!batch.next() || batch.baseOffset() > offset) {
+                return false;
+            }
+            long start = batch.position();
+            int size = batch.sizeBytes();
+            return view.withFile(batch.segment(), (segment, file) -> {
+                ObjectReader archived = ArchivedPartition.reader(segment);
+                if (archived != null) {
+                    return archived.isAbsent(start, start + size)
+                            && archived.prefetch(start, start + size, Urgency.SOON);
+                }
+                boolean cold =
+                        segment.mayBeCold(start) && file.mapping().covers(start, size) && !file.resident(start, size);
+                if (cold) {
+                    file.requireVerification();
+                    file.mapping().willNeed(start, size);
+                }
+                return cold;
+            });
         });
     }
 

@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -19,9 +20,6 @@ public final class RecentBatches {
     /** The largest range of the file by which one reader extends the cache. */
     private static final int MAX_FILL_BYTES = BLOCK_BYTES / 2;
 
-    /** The blocks of all logs may use 1/n of the heap. */
-    private static final int HEAP_SHARE = 128;
-
     // A row has an LSN, a topic id, a partition and the batch, and is followed by its size. It is smaller than its
     // entry.
     private static final int ID_MSB = 8;
@@ -30,8 +28,8 @@ public final class RecentBatches {
     private static final int BATCH = 28;
 
     /** The only lasting references to the blocks of this process. A new block displaces the oldest. */
-    private static final AtomicReferenceArray<ByteBuffer> BLOCKS = new AtomicReferenceArray<>(
-            (int) Math.max(1, Math.min(4096, Runtime.getRuntime().maxMemory() / HEAP_SHARE / BLOCK_BYTES)));
+    private static final AtomicReferenceArray<ByteBuffer> BLOCKS =
+            new AtomicReferenceArray<>((int) Math.max(1, MemoryShare.RECENT_BATCHES.bytes() / BLOCK_BYTES));
 
     private static final AtomicInteger NEXT_SLOT = new AtomicInteger();
 

@@ -3,6 +3,7 @@ package io.braid.log.read;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedFile;
+import io.braid.protocol.memory.MemoryShare;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
@@ -16,9 +17,6 @@ import java.util.Optional;
  * readers. The cache has a size limit, and windows are dropped earlier under memory pressure. Thread-safe; blocks.
  */
 public final class SortedWindows {
-    /** The cache may use 1/n of the heap. */
-    private static final int SHARE = 16;
-
     /** The number of maximum-size windows that fit in the cache, and thus of logs that can be read in turn. */
     private static final int READERS = 16;
 
@@ -26,7 +24,7 @@ public final class SortedWindows {
     private static final int MAX_BATCHES = 1 << 18;
 
     /** The cache shared by all readers in this process. */
-    static final SortedWindows SHARED = ofHeap(Runtime.getRuntime().maxMemory());
+    static final SortedWindows SHARED = ofProcess();
 
     /** The segment is weakly referenced, so that the cache does not retain a node that has stopped. */
     private record Held(
@@ -56,8 +54,8 @@ public final class SortedWindows {
         this.maxBytes = maxBytes;
     }
 
-    private static SortedWindows ofHeap(long heapBytes) {
-        long bytes = heapBytes / SHARE;
+    private static SortedWindows ofProcess() {
+        long bytes = MemoryShare.SORTED_WINDOWS.bytes();
         long batches = bytes / READERS / LsnWindow.MAX_BATCH_BYTES;
         return new SortedWindows((int) Math.max(MIN_BATCHES, Math.min(MAX_BATCHES, batches)), bytes);
     }

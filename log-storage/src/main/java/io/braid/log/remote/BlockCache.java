@@ -4,7 +4,8 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.BlockTable.Block;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.TransferBuffer;
-import io.netty.util.internal.PlatformDependent;
+import io.braid.protocol.memory.MemoryShare;
+import io.braid.protocol.memory.Parallelism;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,9 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class BlockCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BlockCache.class);
 
-    /** Leaves some of the request threads for uploads, and limits the buffers to about 1/16 of the direct memory. */
-    private static final int MAX_DOWNLOADS =
-            (int) Math.max(4, Math.min(28, PlatformDependent.maxDirectMemory() / 16 / TransferBuffer.BYTES));
+    /** At most 28, which leaves some of the request threads for uploads. */
+    private static final int MAX_DOWNLOADS = (int) Math.max(4, MemoryShare.DOWNLOADS.bytes() / TransferBuffer.BYTES);
 
     /** Leaves some of the downloads for readers that are waiting. */
     private static final int MAX_READ_AHEAD_DOWNLOADS = MAX_DOWNLOADS * 5 / 7;
@@ -45,7 +45,7 @@ public final class BlockCache implements AutoCloseable {
 
     /** Responses arrive in bursts, and may use only half of the processors. */
     private final Semaphore processors =
-            new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+            new Semaphore(Math.max(1, Parallelism.ofProcess().threads() / 2), true);
 
     private final Set<RemoteObject> erased = Collections.newSetFromMap(new WeakHashMap<>());
     private final Map<StoreException.Kind, Long> loggedMs = new HashMap<>();

@@ -1,7 +1,9 @@
 package io.braid.log.rows;
 
+import io.braid.log.state.WouldBlockException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 
 /** Reads rows of {@link RowFile}s and caches the last page. Owned by one thread; blocks. */
 public final class RowCursor {
@@ -10,10 +12,23 @@ public final class RowCursor {
 
     private static final ThreadLocal<RowCursor> OF_THREAD = ThreadLocal.withInitial(() -> new RowCursor(THREAD_PAGES));
 
+    private static final int UNTRACKED = 0;
+
+    /** A lookup in row files. */
+    @FunctionalInterface
+    public interface Lookup<T> {
+        T run() throws IOException;
+    }
+
     /** A direct-mapped cache, whose pages are allocated on first use. */
     private final Page[] pages;
 
     private ByteBuffer page;
+
+    /** The time of the thread's current {@link #tracked} lookup, or UNTRACKED. */
+    private int trackedSecond = UNTRACKED;
+
+    private boolean mayBlock = true;
     private int rowStart;
 
     private static final class Page {
@@ -39,6 +54,32 @@ public final class RowCursor {
         return OF_THREAD.get();
     }
 
+    /**
+     * Runs a lookup, and notes the pages that it reads. If it must not block, it may read only the pages that such a lookup
+     * has read recently, which are almost certainly in the page cache.
+     *
+     * @param nowNs a monotonic time
+     * @throws WouldBlockException if it needs another page
+     */
+    public static <T> T tracked(long nowNs, boolean mayBlock, Lookup<T> lookup) throws IOException {
+        RowCursor thread = ofThread();
+        thread.trackedSecond = (int) TimeUnit.NANOSECONDS.toSeconds(nowNs) | 1;
+        thread.mayBlock = mayBlock;
+        try {
+            return lookup.run();
+        } finally {
+            thread.trackedSecond = UNTRACKED;
+            thread.mayBlock = true;
+        }
+    }
+
+    /** Ends a {@link #tracked} lookup of this thread that must not block. */
+    public static void requireBlocking() throws WouldBlockException {
+        if (!ofThread().mayBlock) {
+            throw new WouldBlockException();
+        }
+    }
+
     /** Moves to a zero-based row of a section. Reads and verifies its page unless it is cached. */
     public void seek(RowFile file, Section section, long row) throws IOException {
         if (row < 0 || row >= section.rows()) {
@@ -61,10 +102,18 @@ public final class RowCursor {
             pages[slot] = new Page();
         }
         Page cached = pages[slot];
-        if (cached.key != key) {
+        // A hit in this cache does not keep the page in the page cache for other threads.
+        if (cached.key != key || (trackedSecond != UNTRACKED && mayBlock && file.needsRead(number, trackedSecond))) {
+            int second = ofThread().trackedSecond;
+            if (second != UNTRACKED && !file.isRecent(number, second)) {
+                requireBlocking();
+            }
             cached.key = 0;
             file.readPage(number, cached.bytes, cached.crc);
             cached.key = key;
+            if (second != UNTRACKED) {
+                file.onRead(number, second);
+            }
         }
         return cached.bytes;
     }

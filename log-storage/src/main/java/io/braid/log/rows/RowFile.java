@@ -21,6 +21,9 @@ import java.util.function.Function;
 public final class RowFile implements AutoCloseable {
     private static final int OPENING_PAGES = 4;
 
+    /** The kernel is unlikely to evict a page within this time after a read. */
+    private static final int RECENT_SECONDS = 60;
+
     private static final AtomicLong OPENED = new AtomicLong();
 
     /** Distinguishes the cached pages of this instance from all others in the process. */
@@ -35,6 +38,9 @@ public final class RowFile implements AutoCloseable {
 
     private final long fileBytes;
     private long stamp;
+
+    /** The second in which a tracked lookup last read each page, or 0. Null before the first. Lost updates are harmless. */
+    private volatile int[] readSeconds;
 
     private RowFile(
             Path path, RangeReader reader, long start, long bytes, Function<String, ? extends IOException> corrupt) {
@@ -168,6 +174,28 @@ public final class RowFile implements AutoCloseable {
     /** Unlike {@link #pageKey}, does not depend on the files opened earlier, so that cache misses are repeatable. */
     int pageHash(int page) {
         return (int) ((((long) path.hashCode() << 32 | page) * 0x9E3779B97F4A7C15L) >>> 40);
+    }
+
+    /** Returns whether a page of a local file was read so recently that another read should not block. */
+    boolean isRecent(int page, int second) {
+        int[] seconds = readSeconds;
+        return seconds != null && seconds[page] != 0 && second - seconds[page] < RECENT_SECONDS;
+    }
+
+    /** Returns whether reading a page would make it {@linkplain #isRecent recent}. */
+    boolean needsRead(int page, int second) {
+        return reader instanceof ReopeningReader && !isRecent(page, second);
+    }
+
+    void onRead(int page, int second) {
+        if (reader instanceof ReopeningReader) {
+            int[] seconds = readSeconds;
+            if (seconds == null) {
+                seconds = new int[(int) (fileBytes / RowFileFormat.PAGE_BYTES)];
+                readSeconds = seconds;
+            }
+            seconds[page] = second;
+        }
     }
 
     void readPage(int page, ByteBuffer into, PageCrc crc) throws IOException {

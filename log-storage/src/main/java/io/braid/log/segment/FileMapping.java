@@ -1,7 +1,9 @@
 package io.braid.log.segment;
 
 import io.braid.log.disk.CorruptBatchException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -9,7 +11,10 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import net.openhft.chronicle.core.OS;
 import net.openhft.posix.PosixAPI;
 import org.agrona.BufferUtil;
 
@@ -19,10 +24,13 @@ import org.agrona.BufferUtil;
  */
 public final class FileMapping {
     /** The mapping of a file that cannot be mapped. It covers no bytes. */
-    static final FileMapping NONE = new FileMapping(null, false);
+    static final FileMapping NONE = new FileMapping(null, false, null);
 
+    private static final int DEFAULT_KERNEL_LIMIT = 65_530;
     private static final int MADV_WILLNEED = 3;
-    private static final long PAGE_BYTES = 4096;
+
+    /** On Linux, an fsync includes the pages that were modified through a mapping. POSIX requires an msync for them. */
+    private static final boolean NEEDS_MSYNC = !System.getProperty("os.name").equals("Linux");
 
     /** {@link #wasResident} checks windows of 2^18 bytes, and keeps each result for this long. */
     private static final long RESIDENCY_NS = 200_000_000;
@@ -30,6 +38,7 @@ public final class FileMapping {
     private static final int WINDOW_SHIFT = 18;
 
     private final MappedByteBuffer bytes;
+    private final MappingBudget budget;
 
     /** False on a simulated file system, whose mappings the kernel cannot prefetch. */
     private final boolean inKernel;
@@ -37,19 +46,49 @@ public final class FileMapping {
     /** The time of each window's last check, with the result in the lowest bit. A race only repeats a check. */
     private long[] windowChecks;
 
-    private FileMapping(MappedByteBuffer bytes, boolean inKernel) {
+    private FileMapping(MappedByteBuffer bytes, boolean inKernel, MappingBudget budget) {
         this.bytes = bytes;
         this.inKernel = inKernel;
+        this.budget = budget;
     }
 
-    static FileMapping of(Path path, FileChannel file) throws IOException {
-        try {
-            return new FileMapping(
-                    file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE)),
-                    path.getFileSystem().equals(FileSystems.getDefault()));
-        } catch (UnsupportedOperationException e) {
-            return NONE;
+    /** Returns the number of mappings that the kernel allows a process, or Linux's default if that is unknown. */
+    static int kernelLimit() {
+        // The kernel returns the value only to a single read, which Files.readString does not guarantee.
+        try (BufferedReader file = Files.newBufferedReader(Path.of("/proc/sys/vm/max_map_count"))) {
+            return Integer.parseInt(file.readLine());
+        } catch (IOException | NumberFormatException e) {
+            return DEFAULT_KERNEL_LIMIT;
         }
+    }
+
+    /**
+     * Maps a file. Returns {@link #NONE} if its file system has no mappings, and empty if a later attempt may succeed.
+     *
+     * @param newSegment whether this process appends to the file
+     */
+    static Optional<FileMapping> of(Path path, FileChannel file, MappingBudget budget, boolean newSegment)
+            throws IOException {
+        if (!budget.tryAcquire(newSegment)) {
+            return Optional.empty();
+        }
+        MappedByteBuffer bytes = null;
+        try {
+            bytes = file.map(FileChannel.MapMode.READ_ONLY, 0, Math.min(file.size(), Integer.MAX_VALUE));
+            return Optional.of(new FileMapping(bytes, path.getFileSystem().equals(FileSystems.getDefault()), budget));
+        } catch (UnsupportedOperationException e) {
+            return Optional.of(NONE);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof OutOfMemoryError)) { // the JDK's report of ENOMEM
+                throw e;
+            }
+        } finally {
+            if (bytes == null) {
+                budget.release();
+            }
+        }
+        budget.onRefused();
+        return Optional.empty();
     }
 
     public boolean covers(long position, long length) {
@@ -109,8 +148,22 @@ public final class FileMapping {
     /** Asks the kernel to prefetch a range, without waiting for it. */
     public void willNeed(long position, long length) {
         if (inKernel) {
-            long from = position & -PAGE_BYTES;
+            long from = position & -OS.pageSize(); // madvise rejects an unaligned address
             PosixAPI.posix().madvise(BufferUtil.address(bytes) + from, position + length - from, MADV_WILLNEED);
+        }
+    }
+
+    /** Returns whether {@link #msync} must precede an fsync of a file that was written through any mapping. */
+    static boolean needsMsync(Path path) {
+        return NEEDS_MSYNC && path.getFileSystem().equals(FileSystems.getDefault());
+    }
+
+    /** Writes the file's modified pages to its disk. */
+    void msync() throws IOException {
+        try {
+            bytes.force();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -118,6 +171,7 @@ public final class FileMapping {
     void unmap() {
         if (bytes != null) {
             Unmapper.unmap(bytes);
+            budget.release();
         }
     }
 

@@ -9,6 +9,7 @@ import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.Ordinals;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.rows.RowCursor;
 import io.braid.log.sorted.IndexFile;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.PartitionTableSnapshot;
@@ -260,7 +261,11 @@ public final class Segment {
     /** Returns the index of a sealed segment, opening it on first use. Any thread; blocks. */
     public SegmentIndex index() throws IOException {
         SegmentIndex open = index;
-        return open != null ? open : openIndex();
+        if (open != null) {
+            return open;
+        }
+        RowCursor.requireBlocking();
+        return openIndex();
     }
 
     private synchronized SegmentIndex openIndex() throws IOException {

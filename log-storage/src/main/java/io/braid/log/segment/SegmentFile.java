@@ -167,16 +167,36 @@ public final class SegmentFile implements FileSource {
 
     /** Fsyncs the data of a file that was appended to. */
     public void force() throws IOException {
+        msync();
         channel().force(false);
     }
 
     /** Removes everything after {@code size} from a file that was appended to, and fsyncs its data and metadata. */
     void truncateAndForce(long size) throws IOException {
+        msync();
         FileChannel channel = channel();
         if (channel.size() > size) {
             channel.truncate(size);
         }
         channel.force(true);
+    }
+
+    private void msync() throws IOException {
+        if (!FileMapping.needsMsync(path)) {
+            return;
+        }
+        FileMapping kept = mapping();
+        FileMapping mapped = kept != FileMapping.NONE
+                ? kept
+                : FileMapping.of(path, channel(), new MappingBudget(1), true)
+                        .orElseThrow(() -> new IOException("cannot map " + path + " to flush it"));
+        try {
+            mapped.msync();
+        } finally {
+            if (mapped != kept) {
+                mapped.unmap();
+            }
+        }
     }
 
     /** Acquires a reference. Returns false if the file has been closed. */
@@ -258,17 +278,27 @@ public final class SegmentFile implements FileSource {
     }
 
     /**
-     * Returns the file's memory mapping, which covers nothing if the file is not local. The caller must hold a reference while it uses the mapping or any range of it.
+     * Returns the file's memory mapping, which covers nothing if the file is not local or the {@link MappingBudget} is
+     * exhausted. Once it covers a range, later calls return the same mapping. The caller must hold a reference while it
+     * uses the mapping or any range of it.
      */
     public FileMapping mapping() throws IOException {
         FileMapping mapped = mapping;
         return mapped != null ? mapped : map();
     }
 
+    /** Returns whether {@link #mapping} needs no system call. */
+    public boolean isMapped() {
+        return mapping != null;
+    }
+
     private synchronized FileMapping map() throws IOException {
         if (mapping == null) {
-            mapping = reader() instanceof LocalFile local ? FileMapping.of(path, local.channel()) : FileMapping.NONE;
+            mapping = reader() instanceof LocalFile local
+                    ? FileMapping.of(path, local.channel(), MappingBudget.PROCESS, writable)
+                            .orElse(null)
+                    : FileMapping.NONE;
         }
-        return mapping;
+        return mapping == null ? FileMapping.NONE : mapping;
     }
 }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -211,6 +212,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         for (Sorted one : segments) {
             text.append(SORTED)
                     .append(String.format(
+                            Locale.ROOT,
                             "%d %d %d %d %d %d %d %s",
                             one.number,
                             one.run,
@@ -307,6 +309,6 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     private static String crc(String text) {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return String.format("%08x", crc.getValue());
+        return String.format(Locale.ROOT, "%08x", crc.getValue());
     }
 }

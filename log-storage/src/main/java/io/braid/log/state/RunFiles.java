@@ -13,7 +13,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -95,13 +97,24 @@ public final class RunFiles implements RunStore {
         return new CorruptStateException(file(id) + " " + reason);
     }
 
-    /** Deletes all other runs. No run may be created concurrently. */
-    public void keepOnly(Set<Long> ids) throws IOException {
+    /** Returns the ids of the runs in the directory. */
+    public List<Long> ids() throws IOException {
+        List<Long> ids = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
             String name = path.getFileName().toString();
             String id = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
-            if (ID.matcher(id).matches() && !ids.contains(HexFormat.fromHexDigitsToLong(id))) {
-                Files.deleteIfExists(path);
+            if (ID.matcher(id).matches()) {
+                ids.add(HexFormat.fromHexDigitsToLong(id));
+            }
+        }
+        return ids;
+    }
+
+    /** Deletes all other runs. No run may be created concurrently. */
+    public void keepOnly(Set<Long> ids) throws IOException {
+        for (long id : ids()) {
+            if (!ids.contains(id)) {
+                Files.deleteIfExists(file(id));
             }
         }
     }

@@ -58,6 +58,37 @@ public final class StateRuns {
         }
     }
 
+    /** Receives the entries of a new run by ascending key. */
+    @FunctionalInterface
+    public interface Appender {
+        void add(StateKey key, StateValue value) throws IOException;
+    }
+
+    /** Provides the entries of a new run. */
+    @FunctionalInterface
+    public interface Contents {
+        void writeTo(Appender out) throws IOException;
+    }
+
+    /** Writes a set of one run, for an owner that merges its runs itself. Blocks. */
+    public static StateRuns write(RunStore store, StateBudget budget, Contents contents) throws IOException {
+        long id = store.create((runId, out) -> {
+            RunWriter writer = new RunWriter(runId, out);
+            contents.writeTo(writer::add);
+            writer.finish(0);
+        });
+        return new StateRuns(List.of(StateRun.open(store, id, budget.indexes())));
+    }
+
+    /** Reads the indexes of all groups into the cache, so that {@link #nonBlockingLookups} succeed. Blocks. */
+    public void cacheIndexes() throws IOException {
+        for (StateRun run : runs) {
+            for (int group = 0; group < run.groups(); group++) {
+                run.index(group, true);
+            }
+        }
+    }
+
     /** Reads every run and verifies its checksums. Blocks. */
     public void verify() throws IOException {
         for (StateRun run : runs) {

@@ -3,7 +3,7 @@ package io.braid.log.state;
 import java.io.IOException;
 
 /** Ends a lookup that must not wait for the disk. A normal reader can repeat it. */
-final class WouldBlockException extends IOException {
+public final class WouldBlockException extends IOException {
     private static final long serialVersionUID = 1;
 
     @Override

@@ -33,6 +33,7 @@ public final class TransactionTable {
     private final TreeMap<Long, Integer> ended = new TreeMap<>();
 
     private final Int2ObjectHashMap<AbortedRanges> aborted = new Int2ObjectHashMap<>();
+    private final Map<Integer, Long> forgottenBelow = new HashMap<>();
     /** The partitions with an uncommitted log start entry; {@link #movedLsn} is the newest such entry's LSN. */
     private final IntHashSet moved = new IntHashSet();
 
@@ -132,7 +133,16 @@ public final class TransactionTable {
      * their records, and a later pass may remove their markers.
      */
     public void onCompacted(int partitionRow, long compactedEnd) {
-        replace(partitionRow, aborted(partitionRow).from(compactedEnd));
+        AbortedRanges left = aborted(partitionRow).from(compactedEnd);
+        if (left.size() < aborted(partitionRow).size()) {
+            forgottenBelow.merge(partitionRow, compactedEnd, Math::max);
+        }
+        replace(partitionRow, left);
+    }
+
+    /** Returns the offset below which only compacted segments may be read, because aborts were forgotten, or 0. */
+    public long forgottenBelow(int partitionRow) {
+        return forgottenBelow.isEmpty() ? 0 : forgottenBelow.getOrDefault(partitionRow, 0L);
     }
 
     /** Returns the rows of the cached partitions that have aborted transactions. */
@@ -164,6 +174,10 @@ public final class TransactionTable {
     void onRowMoved(int from, int to) {
         cache(to, aborted(from));
         replace(from, AbortedRanges.NONE);
+        Long forgotten = forgottenBelow.remove(from);
+        if (forgotten != null) {
+            forgottenBelow.put(to, forgotten);
+        }
     }
 
     /** Returns the memory of the transactions, without free rows. */
@@ -251,6 +265,7 @@ public final class TransactionTable {
             row = next;
         }
         replace(partitionRow, AbortedRanges.NONE);
+        forgottenBelow.remove(partitionRow);
         moved.remove(partitionRow);
     }
 
@@ -322,6 +337,17 @@ public final class TransactionTable {
             }
         }
         return Map.copyOf(found);
+    }
+
+    /** Like {@link #openIn}, but also has the transactions whose markers are not below the high watermark. */
+    public Map<Long, Long> undecidedIn(int partitionRow, long highWatermark) {
+        Map<Long, Long> found = new HashMap<>();
+        for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
+            if (!open.hasEnded(row) || open.endOffset(row) >= highWatermark) {
+                found.merge(open.producerId(row), open.firstOffset(row), Math::min);
+            }
+        }
+        return found;
     }
 
     /** Returns the number of open transactions in a partition. */

@@ -1,6 +1,6 @@
 package io.braid.log.write;
 
-import io.braid.log.disk.DiskDriver;
+import io.braid.log.files.DirectoryState;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * its tasks.
  */
 public final class AllocatedSpace {
-    private final DiskDriver driver;
+    private final DirectoryState directory;
     private final Path file;
     private final long capacityBytes;
     private volatile long bytes;
@@ -26,8 +26,8 @@ public final class AllocatedSpace {
      * @param bytes the size of the part that is already allocated
      * @param capacityBytes the size up to which it may be extended
      */
-    AllocatedSpace(DiskDriver driver, Path file, long bytes, long capacityBytes) {
-        this.driver = driver;
+    AllocatedSpace(DirectoryState directory, Path file, long bytes, long capacityBytes) {
+        this.directory = directory;
         this.file = file;
         this.bytes = bytes;
         this.capacityBytes = capacityBytes;
@@ -64,8 +64,9 @@ public final class AllocatedSpace {
         long end = Math.min(position, capacityBytes);
         try {
             if (!closed && end > bytes) {
-                Preallocation.allocateRange(driver, file, bytes, end);
+                Preallocation.allocateRange(directory.driver(), file, bytes, end);
                 bytes = end;
+                directory.onAllocated();
             }
             return !closed;
         } catch (IOException e) {

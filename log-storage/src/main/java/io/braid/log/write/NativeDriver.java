@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.CLibrary;
 import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DocumentQueue;
@@ -7,8 +8,9 @@ import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.FileStore;
 import java.nio.file.Path;
-import jnr.ffi.LibraryLoader;
+import java.util.Set;
 import jnr.ffi.annotations.IgnoreError;
 import net.openhft.posix.PosixAPI;
 import org.agrona.BufferUtil;
@@ -21,6 +23,8 @@ public final class NativeDriver implements DiskDriver {
     /** A smaller file is not worth a second descriptor. */
     private static final int MIN_CACHED_BYTES = 64 << 10;
 
+    private static final Set<String> COPY_ON_WRITE = Set.of("apfs", "bcachefs", "btrfs", "zfs");
+
     @Override
     public long usableSpace(Path file) {
         return file.toFile().getUsableSpace(); // a FileStore would read the mount table first
@@ -29,6 +33,11 @@ public final class NativeDriver implements DiskDriver {
     @Override
     public boolean allocate(Path file, long from, long bytes) throws IOException {
         return Native.allocate(file, from, bytes);
+    }
+
+    @Override
+    public boolean copiesOnWrite(FileStore store) {
+        return COPY_ON_WRITE.contains(store.type());
     }
 
     @Override
@@ -51,27 +60,20 @@ public final class NativeDriver implements DiskDriver {
      * on a full tmpfs.
      */
     private static final class Native {
-        private static final LibC LIB_C = load();
-
-        private static LibC load() {
-            try {
-                return LibraryLoader.create(LibC.class).failImmediately().load("c");
-            } catch (RuntimeException | LinkageError e) {
-                return (fd, mode, offset, length) -> -1;
-            }
-        }
+        /** Null if the system lacks the call, as macOS does. */
+        private static final LibC LIB_C =
+                CLibrary.bind(LibC.class, c -> c.fallocate(-1, 0, 0, 0)).orElse(null);
 
         static boolean allocate(Path file, long from, long bytes) throws IOException {
-            PosixAPI posix = PosixAPI.posix();
-            int fd = posix.open(file.toString(), O_RDWR, 0);
+            int fd = LIB_C == null ? -1 : PosixAPI.posix().open(file.toString(), O_RDWR, 0);
             if (fd < 0) {
                 Preallocation.checkExists(file);
-                throw new IOException("cannot open " + file);
+                return false;
             }
             try {
                 return LIB_C.fallocate(fd, 0, from, bytes) == 0;
             } finally {
-                posix.close(fd);
+                PosixAPI.posix().close(fd);
             }
         }
     }
@@ -89,7 +91,8 @@ public final class NativeDriver implements DiskDriver {
         private static final int MAX_READ_BYTES = 4 << 10;
 
         /** Null if the system lacks the call. */
-        private static final NewerLibC LIB_C = load();
+        private static final NewerLibC LIB_C =
+                CLibrary.bind(NewerLibC.class, c -> c.preadv2(-1, 0, 0, 0, 0)).orElse(null);
 
         /** An iovec, followed by the space that it describes. */
         private static final ThreadLocal<ByteBuffer> BUFFERS = ThreadLocal.withInitial(
@@ -99,17 +102,6 @@ public final class NativeDriver implements DiskDriver {
 
         private NoWaitReads(int fd) {
             this.fd = fd;
-        }
-
-        private static NewerLibC load() {
-            try {
-                NewerLibC loaded =
-                        LibraryLoader.create(NewerLibC.class).failImmediately().load("c");
-                loaded.preadv2(-1, 0, 0, 0, 0); // Throws if the function is missing.
-                return jnr.ffi.Runtime.getSystemRuntime().addressSize() == Long.BYTES ? loaded : null;
-            } catch (RuntimeException | LinkageError e) {
-                return null;
-            }
         }
 
         static CachedPages open(Path file) {

@@ -109,6 +109,7 @@ public final class SegmentPreallocator {
      * now. Shard thread only.
      */
     public AllocatedSpace take(NextFile wanted, int ordinal) throws IOException {
+        directory.onAllocated();
         Path target = SegmentWriter.preallocatedFile(wanted.queue(), ordinal);
         Path adopted = SegmentWriter.cycleFile(wanted.queue(), ordinal);
         Ready file = ready.getAndSet(null);
@@ -118,8 +119,7 @@ public final class SegmentPreallocator {
             }
             Files.move(file.file(), target);
             long allocatedBytes = Math.max(file.size().allocatedBytes(), wanted.allocatedBytes());
-            return new AllocatedSpace(
-                    directory.driver(), adopted, Math.min(allocatedBytes, wanted.bytes()), wanted.bytes());
+            return new AllocatedSpace(directory, adopted, Math.min(allocatedBytes, wanted.bytes()), wanted.bytes());
         }
         if (file != null) {
             Files.deleteIfExists(file.file());
@@ -127,7 +127,7 @@ public final class SegmentPreallocator {
         Files.deleteIfExists(target);
         Preallocation.allocate(
                 directory.driver(), target, wanted.allocatedBytes(), SegmentWriter.fileBytes(wanted.bytes()));
-        return new AllocatedSpace(directory.driver(), adopted, wanted.allocatedBytes(), wanted.bytes());
+        return new AllocatedSpace(directory, adopted, wanted.allocatedBytes(), wanted.bytes());
     }
 
     /** Allocates more of a claimed file, or deletes it if that fails. */

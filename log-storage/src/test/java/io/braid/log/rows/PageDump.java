@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /**
  * Formats a paged file for golden tests: each page's bytes without trailing zeros, 16 per line, followed by its
@@ -26,7 +27,7 @@ public final class PageDump {
             }
             dump.append("page ").append(page / RowFileFormat.PAGE_BYTES).append('\n');
             for (int at = page; at < end; at += LINE_BYTES) {
-                dump.append(String.format("%04x  ", at - page))
+                dump.append(String.format(Locale.ROOT, "%04x  ", at - page))
                         .append(hex.formatHex(bytes, at, Math.min(at + LINE_BYTES, end)))
                         .append('\n');
             }

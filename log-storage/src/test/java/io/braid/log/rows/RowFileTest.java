@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.state.WouldBlockException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -77,6 +81,32 @@ class RowFileTest {
             try (RowFile read = open(file)) {
                 read.verify();
                 assertThat(read.fileBytes()).isEqualTo(Files.size(file));
+            }
+        }
+    }
+
+    @Example
+    void lookupThatMustNotBlockReadsOnlyRecentPages() throws IOException {
+        try (ScratchDirectory directory = new ScratchDirectory()) {
+            Path file = directory.path().resolve("rows");
+            write(file, 1, 0, 2000);
+            try (RowFile read = open(file)) {
+                Section longs = read.requiredSection(3, Long.BYTES);
+                IntFunction<RowCursor.Lookup<Long>> row = number -> () -> {
+                    RowCursor cursor = new RowCursor();
+                    cursor.seek(read, longs, number);
+                    return cursor.getLong(0);
+                };
+                long laterNs = TimeUnit.MINUTES.toNanos(2);
+
+                assertThat(RowCursor.tracked(0, true, row.apply(1))).isEqualTo(3);
+
+                assertThat(RowCursor.tracked(0, false, row.apply(2))).isEqualTo(6);
+                assertThatThrownBy(() -> RowCursor.tracked(0, false, row.apply(1999)))
+                        .isInstanceOf(WouldBlockException.class);
+                assertThatThrownBy(() -> RowCursor.tracked(laterNs, false, row.apply(1)))
+                        .isInstanceOf(WouldBlockException.class);
+                assertThat(row.apply(1999).run()).isEqualTo(5997);
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.log.sorted.SegmentManifest.Sorted;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +70,7 @@ class SegmentManifestTest {
         String text = "version=1\nnext=8\ngone=2410\nsegment=3 5 1200 2410 7 53211044\n";
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(SegmentManifest.parse(text + String.format("crc=%08x%n", crc.getValue())))
+        assertThat(SegmentManifest.parse(text + String.format(Locale.ROOT, "crc=%08x%n", crc.getValue())))
                 .contains(new SegmentManifest(
                         8,
                         2410,

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -73,7 +74,7 @@ class SortedFileTest {
 
     private static Path write(Path directory, int number, Map<PartitionKey, List<Entry>> all, boolean packed)
             throws IOException {
-        Path file = directory.resolve(String.format("sorted-%010d.log", number));
+        Path file = directory.resolve(String.format(Locale.ROOT, "sorted-%010d.log", number));
         try (SortedWriter writer = new SortedWriter(file, 3, TAG, List.of(), packed, FileStep.NONE)) {
             for (var one : all.entrySet()) {
                 writer.begin(one.getKey(), one.getKey().partition() % 3, CopyState.NONE);
@@ -286,7 +287,7 @@ class SortedFileTest {
         for (int at = 0; at < bytes.length; at += 16) {
             byte[] line = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + 16));
             if (!Arrays.equals(line, new byte[line.length])) {
-                dump.append(String.format("%04x  %s%n", at, hex.formatHex(line)));
+                dump.append(String.format(Locale.ROOT, "%04x  %s%n", at, hex.formatHex(line)));
             }
         }
         return dump.toString();

@@ -6,6 +6,7 @@ import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -99,8 +100,13 @@ final class HotCommand extends BalanceScenario {
             most = Math.max(most, more);
             total += more;
         }
-        log("%d s: traffic peak %.3f, leader peak %.3f, %s"
-                .formatted(elapsed(), trafficPeak(most / total), NODES * most / total, moves()));
+        log(String.format(
+                Locale.ROOT,
+                "%d s: traffic peak %.3f, leader peak %.3f, %s",
+                elapsed(),
+                trafficPeak(most / total),
+                NODES * most / total,
+                moves()));
         return most / total;
     }
 }

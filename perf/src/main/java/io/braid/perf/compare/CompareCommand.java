@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -177,8 +178,12 @@ public final class CompareCommand extends PerfCommand {
             for (Workload workload :
                     session.workloads().stream().filter(this::selected).toList()) {
                 out().printf(
+                                Locale.ROOT,
                                 "%-24s %-17s %d  %s%n",
-                                workload.name(), String.join(",", workload.brokers()), count, workload.command());
+                                workload.name(),
+                                String.join(",", workload.brokers()),
+                                count,
+                                workload.command());
             }
         }
         out().flush();

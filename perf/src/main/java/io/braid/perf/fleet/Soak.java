@@ -6,6 +6,7 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Trend;
 import io.braid.perf.measure.UsageWindow;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -91,8 +92,14 @@ final class Soak {
             p99[period] = result.worstP99Ms();
             disk[period] = (double) nodes.diskBytes();
             heap[period] = (double) nodes.heapAfterGcBytes();
-            log.accept("period %d of %d: heap %.0f MB, disk %.0f MB, worst p99 %.1f ms"
-                    .formatted(period + 1, periods, heap[period] / 1e6, disk[period] / 1e6, p99[period]));
+            log.accept(String.format(
+                    Locale.ROOT,
+                    "period %d of %d: heap %.0f MB, disk %.0f MB, worst p99 %.1f ms",
+                    period + 1,
+                    periods,
+                    heap[period] / 1e6,
+                    disk[period] / 1e6,
+                    p99[period]));
         }
         line.putRate(records, loadSeconds)
                 .put("cpuMicrosPerRecord", cpuSeconds * 1e6 / records)

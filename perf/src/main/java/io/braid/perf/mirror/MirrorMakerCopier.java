@@ -20,7 +20,7 @@ final class MirrorMakerCopier implements Copier {
             source->target.enabled=true
             source->target.topics=.*
             replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy
-            tasks.max=%d
+            tasks.max=%s
             emit.heartbeats.enabled=false
             emit.checkpoints.enabled=false
             emit.offset-syncs.enabled=false

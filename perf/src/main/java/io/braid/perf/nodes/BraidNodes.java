@@ -53,10 +53,7 @@ public final class BraidNodes {
         return Path.of(command).toAbsolutePath();
     }
 
-    /**
-     * Creates the launcher's class data archive, unless BRAID_CDS is set. Otherwise a node would create it during a
-     * measurement, and later starts would be faster.
-     */
+    /** Creates the launcher's class data archive, unless BRAID_CDS is set, so that all measurements use it. */
     public static void createClassDataArchive() throws IOException, InterruptedException {
         if (System.getenv("BRAID_CDS") == null) {
             List<String> version = List.of(command().toString(), "version");

@@ -24,7 +24,7 @@ public final class NodeOptions {
             description = "Apache Kafka distribution or jar directory; perf/compare.sh --fetch prints one.")
     private Optional<Path> kafkaHome = Optional.empty();
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Initial and maximum heap size per node.")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Maximum heap size per node.")
     private String heap = "1g";
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -48,8 +49,8 @@ public final class SocketOwners {
 
     /** Returns {@code socket:[inode]} for each socket of a table that has these ports. */
     public static List<String> inodes(List<String> table, int localPort, int remotePort) {
-        String local = String.format(":%04X", localPort);
-        String remote = String.format(":%04X", remotePort);
+        String local = String.format(Locale.ROOT, ":%04X", localPort);
+        String remote = String.format(Locale.ROOT, ":%04X", remotePort);
         return table.stream()
                 .map(line -> line.strip().split("\\s+", -1))
                 .filter(row -> row.length > INODE && row[LOCAL].endsWith(local) && row[REMOTE].endsWith(remote))

@@ -2,18 +2,21 @@ package io.braid.perf.plot;
 
 import java.awt.BasicStroke;
 import java.awt.Color;
+import java.awt.Dimension;
 import java.awt.Font;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.apache.batik.svggen.SVGGraphics2D;
 import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.BitmapEncoder.BitmapFormat;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.XYSeries;
@@ -21,6 +24,8 @@ import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.AxesChartStyler;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
 
 /**
  * Renders charts as NAME.svg and NAME.png. Requires fonts and fontconfig, which a Linux distribution's headless JDK
@@ -136,11 +141,24 @@ public final class PlotFiles {
     }
 
     private static void save(Chart<?, ?> chart, Path directory, String name) throws IOException {
-        try (OutputStream svg = Files.newOutputStream(directory.resolve(name + ".svg"))) {
-            VectorGraphicsEncoder.saveVectorGraphic(chart, svg, VectorGraphicsFormat.SVG);
+        SVGGraphics2D canvas = new SVGGraphics2D(emptyDocument());
+        chart.paint(canvas, chart.getWidth(), chart.getHeight());
+        canvas.setSVGCanvasSize(new Dimension(chart.getWidth(), chart.getHeight()));
+        Element root = canvas.getRoot();
+        root.setAttribute("viewBox", "0 0 " + chart.getWidth() + " " + chart.getHeight());
+        try (Writer svg = Files.newBufferedWriter(directory.resolve(name + ".svg"))) {
+            canvas.stream(root, svg, true, true);
         }
         try (OutputStream png = Files.newOutputStream(directory.resolve(name + ".png"))) {
             BitmapEncoder.saveBitmap(chart, png, BitmapFormat.PNG);
+        }
+    }
+
+    private static Document emptyDocument() throws IOException {
+        try {
+            return DocumentBuilderFactory.newInstance().newDocumentBuilder().newDocument();
+        } catch (ParserConfigurationException e) {
+            throw new IOException("cannot create an SVG document", e);
         }
     }
 }

@@ -133,7 +133,7 @@ public final class AccountCommand extends PerfCommand {
                 .toList();
     }
 
-    /** Creates the JVM's class data sharing archive now, so that no node creates it during a measurement. */
+    /** Creates the JVM's class data sharing archive, so that all measurements use it. */
     private static void archiveClasses() throws IOException, InterruptedException {
         if (!"off".equals(System.getenv("BRAID_CDS"))) {
             Commands.run(

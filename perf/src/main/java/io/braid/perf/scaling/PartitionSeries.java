@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -126,7 +127,7 @@ final class PartitionSeries {
     private void step(TimeLimit time, String name, Driver.Task work) throws StepFailed, InterruptedException {
         long startedNs = System.nanoTime();
         time.run(name, work);
-        progress.accept(String.format("%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
+        progress.accept(String.format(Locale.ROOT, "%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
     }
 
     private void create(LoadTopics topics, int before, AtomicInteger made, ResultLine line) throws Exception {

@@ -61,7 +61,7 @@ public final class PartitionsCommand extends PerfCommand {
             paramLabel = "DIR,...",
             split = ",",
             description = "Compare Braid with the systems whose drivers are in these directories. perf/peers/run.sh"
-                    + " sets this option for NATS JetStream and Pulsar.")
+                    + " sets this option for Pulsar.")
     private List<Path> peers = new ArrayList<>();
 
     @Option(names = "--nodes", description = "1, or 3 to measure failover with three replicas.")

@@ -9,6 +9,7 @@ import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.TimeLimit;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /** Measures one new node of a {@link Peer} at one topic count. The steps run one after another, each with a timeout. */
@@ -75,7 +76,7 @@ final class PeerRun {
                 new TimeLimit(plan.limitSeconds(), () -> !node.unexpectedExits().isEmpty())) {
             time.run(name, work);
         }
-        progress.accept(String.format("%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
+        progress.accept(String.format(Locale.ROOT, "%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
     }
 
     private void start() throws Exception {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
@@ -104,9 +105,9 @@ class RoutingComparisonTest {
         Files.writeString(
                 one,
                 "braid ready node=1\n"
-                        + String.format(line, "1970-01-01T00:00:01.500Z", 65_537, "follower", 2, 7)
-                        + String.format(line, "1970-01-01T00:00:01.600Z", 65_537, "none", -1, 8));
-        Files.writeString(two, String.format(line, "1970-01-01T00:00:01.400Z", 65_537, "leader", 2, 7));
+                        + String.format(Locale.ROOT, line, "1970-01-01T00:00:01.500Z", 65_537, "follower", 2, 7)
+                        + String.format(Locale.ROOT, line, "1970-01-01T00:00:01.600Z", 65_537, "none", -1, 8));
+        Files.writeString(two, String.format(Locale.ROOT, line, "1970-01-01T00:00:01.400Z", 65_537, "leader", 2, 7));
 
         assertThat(RoleLog.read(List.of(one, two))).containsExactly(new RoleLog.Role(65_537, 7, 2, 1_400));
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -74,7 +75,9 @@ public final class Json {
             return json;
         }
         StringBuilder escaped = new StringBuilder();
-        json.codePoints().forEach(c -> escaped.append(isSurrogate(c) ? "\\u%04x".formatted(c) : Character.toString(c)));
+        json.codePoints()
+                .forEach(c -> escaped.append(
+                        isSurrogate(c) ? String.format(Locale.ROOT, "\\u%04x", c) : Character.toString(c)));
         return escaped.toString();
     }
 

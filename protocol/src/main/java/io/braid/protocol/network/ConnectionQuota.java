@@ -1,10 +1,14 @@
 package io.braid.protocol.network;
 
 import io.braid.protocol.Principal;
+import io.netty.channel.ChannelHandler;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
@@ -39,14 +43,43 @@ public final class ConnectionQuota {
         }
     }
 
+    private final DescriptorBudget descriptors;
+    private final DescriptorBudget.Priority priority;
+    private final List<ProtocolServer> servers = new CopyOnWriteArrayList<>();
     private Limits limits;
     private volatile Predicate<InetAddress> admission = address -> true;
     private final Map<InetAddress, ClientAddress> open = new HashMap<>();
     private final Map<Principal, Integer> ofUser = new HashMap<>();
     private int total;
 
+    /** Creates a quota that is independent of the file descriptors. */
     public ConnectionQuota(Limits limits) {
+        this(limits, new DescriptorBudget(), DescriptorBudget.Priority.CLIENT);
+    }
+
+    public ConnectionQuota(Limits limits, DescriptorBudget descriptors, DescriptorBudget.Priority priority) {
         this.limits = limits;
+        this.descriptors = descriptors;
+        this.priority = priority;
+    }
+
+    /** Returns the handler that applies the descriptor budget to a server's listening channel. */
+    ChannelHandler gate(String listener, NetworkListener events) {
+        return descriptors.gate(priority, listener, events);
+    }
+
+    /** Returns the running servers that share this quota, which each server updates. */
+    List<ProtocolServer> servers() {
+        return servers;
+    }
+
+    /** Closes up to {@code count} connections that have been idle for a given time, and returns their number. */
+    public int closeIdle(int count, Duration idle) {
+        int closed = 0;
+        for (ProtocolServer server : servers) {
+            closed += server.closeIdle(count - closed, idle);
+        }
+        return closed;
     }
 
     public synchronized void limit(Limits from) {

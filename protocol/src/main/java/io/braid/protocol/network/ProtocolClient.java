@@ -13,8 +13,10 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -42,11 +44,36 @@ public final class ProtocolClient implements RequestChannel {
         return connect(host, port, catalog, group, ConnectOptions.DEFAULT);
     }
 
-    /** Connects with the given client id, timeouts and TLS settings. */
+    /** Connects with the given client id, timeouts and TLS settings. The timeouts start once the host is resolved. */
     public static CompletableFuture<ProtocolClient> connect(
             String host, int port, ApiCatalog catalog, EventLoopGroup group, ConnectOptions options) {
-        ClientConnection connection = new ClientConnection(NodeRuntime.of(group), catalog, host + ":" + port, options);
         CompletableFuture<ProtocolClient> connected = new CompletableFuture<>();
+        NodeRuntime.of(group)
+                .names()
+                .resolve(host)
+                .thenAccept(found ->
+                        open(host, new InetSocketAddress(found.get(0), port), catalog, group, options, connected))
+                .exceptionally(wrapped -> {
+                    Runnable fail = () -> connected.completeExceptionally(failure(host, port, wrapped.getCause()));
+                    try {
+                        group.execute(fail);
+                    } catch (RejectedExecutionException e) {
+                        fail.run();
+                    }
+                    return null;
+                });
+        return connected;
+    }
+
+    private static void open(
+            String host,
+            InetSocketAddress address,
+            ApiCatalog catalog,
+            EventLoopGroup group,
+            ConnectOptions options,
+            CompletableFuture<ProtocolClient> connected) {
+        int port = address.getPort();
+        ClientConnection connection = new ClientConnection(NodeRuntime.of(group), catalog, host + ":" + port, options);
         CompletableFuture<Void> secured = new CompletableFuture<>();
         ChannelFuture channel = new Bootstrap()
                 .group(group)
@@ -76,7 +103,8 @@ public final class ProtocolClient implements RequestChannel {
                         created.pipeline().addLast(connection);
                     }
                 })
-                .connect(host, port);
+                .disableResolver()
+                .connect(address);
         channel.addListener(done -> {
             if (!done.isSuccess()) {
                 connected.completeExceptionally(failure(host, port, done.cause()));
@@ -91,7 +119,6 @@ public final class ProtocolClient implements RequestChannel {
                 }
             });
         });
-        return connected;
     }
 
     private static IOException failure(String host, int port, Throwable cause) {

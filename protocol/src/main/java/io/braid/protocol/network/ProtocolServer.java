@@ -106,6 +106,7 @@ public final class ProtocolServer implements AutoCloseable {
         ChannelFuture bound = socket.applyTo(new ServerBootstrap())
                 .group(group)
                 .channelFactory(runtime.serverSockets())
+                .handler(config.connections().gate(config.listener(), listener))
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -124,6 +125,7 @@ public final class ProtocolServer implements AutoCloseable {
                     cause);
         }
         acceptor = bound.channel();
+        config.connections().servers().add(this);
         long periodNs = Math.max(
                 TimeUnit.MILLISECONDS.toNanos(10),
                 Math.min(config.idleTimeout().toNanos(), config.frameTimeout().toNanos()) / 4);
@@ -160,6 +162,7 @@ public final class ProtocolServer implements AutoCloseable {
             return;
         }
         sweep.cancel(false);
+        config.connections().servers().remove(this);
         acceptor.close().awaitUninterruptibly();
         for (Channel channel : connections) {
             onLoopOf(channel, () -> connectionOf(channel).ifPresent(ServerConnection::closeGracefully));
@@ -171,6 +174,21 @@ public final class ProtocolServer implements AutoCloseable {
                     connections.size());
             connections.close().awaitUninterruptibly();
         }
+    }
+
+    /** See {@link ConnectionQuota#closeIdle}. */
+    int closeIdle(int count, Duration idle) {
+        long sinceNs = runtime.nowNs() - idle.toNanos();
+        int closing = 0;
+        for (Iterator<Channel> rest = connections.iterator(); closing < count && rest.hasNext(); ) {
+            Channel channel = rest.next();
+            Optional<ServerConnection> silent = connectionOf(channel).filter(one -> one.isSilentSince(sinceNs));
+            if (silent.isPresent()) {
+                onLoopOf(channel, silent.get()::closeUnlessBusy);
+                closing++;
+            }
+        }
+        return closing;
     }
 
     private void closeIdle() {

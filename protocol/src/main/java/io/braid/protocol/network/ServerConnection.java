@@ -617,6 +617,18 @@ final class ServerConnection extends ChannelInboundHandlerAdapter
                 || setup.isLate(frameNs, nowNs);
     }
 
+    /** Returns whether nothing was read or written since a given time. May be called on any thread. */
+    boolean isSilentSince(long sinceNs) {
+        return lastActivityNs - sinceNs <= 0;
+    }
+
+    /** Closes the connection unless it has a request in flight. Must be called on the event loop. */
+    void closeUnlessBusy() {
+        if (!closed && idle()) {
+            context.close();
+        }
+    }
+
     /** Closes the connection if it is idle or has stalled. Must be called on the event loop. */
     void closeIfIdle(long nowNs) {
         long idleNs = nowNs - lastActivityNs;

@@ -182,6 +182,14 @@ public final class BatchHeader {
         buffer.putInt(batch + CRC, crc(buffer, batch) ^ Crc32cShift.shift(before ^ after, unchangedBytes));
     }
 
+    /** Sets the producer fields and the CRC. The entire batch must be in the buffer. */
+    public static void setProducer(ByteBuffer buffer, int batch, long producerId, short epoch, int baseSequence) {
+        buffer.putLong(batch + PRODUCER_ID, producerId);
+        buffer.putShort(batch + PRODUCER_EPOCH, epoch);
+        buffer.putInt(batch + BASE_SEQUENCE, baseSequence);
+        buffer.putInt(batch + CRC, computeCrc(buffer, batch, sizeInBytes(buffer, batch)));
+    }
+
     /**
      * Sets the fields that change when compaction removes records, and the CRC. The entire batch must be in the buffer.
      */

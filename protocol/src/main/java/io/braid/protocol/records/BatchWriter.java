@@ -32,6 +32,7 @@ public final class BatchWriter implements RecordStream.Sink, AutoCloseable {
      *     CRC
      */
     public BatchWriter(ByteBuffer header, CompressionType codec, int expectedBytes, int maxBytes) {
+        Decompression.requireLibrary(codec);
         this.codec = codec;
         output = new Output(Math.min(maxBytes, expectedBytes), maxBytes);
         output.write(header);

@@ -1,5 +1,6 @@
 package io.braid.protocol.records;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
 /**
  * Opens the records of a batch as a decompressed stream, and bounds the memory that the codecs use.
  *
- * <p>The streams of a process share a budget of {@link #HEAP_PERCENT} percent of the heap. A stream holds its part until it is
+ * <p>The streams of a process share {@link MemoryShare#DECOMPRESSION}. A stream holds its part until it is
  * closed, and opening one blocks while the budget is exhausted. A thread must therefore hold only one stream at a time, and an event
  * loop must not open a compressed batch. Thread-safe.
  *
@@ -25,30 +26,19 @@ import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
  * KAFKA_STORAGE_ERROR, and {@code braid log inspect --records} skips it.
  */
 public final class Decompression {
-    /** The percentage of the heap for the shared budget, which also limits the codec memory for a new batch. */
-    public static final int HEAP_PERCENT = 10;
-
-    /**
-     * The percentage of the heap that the codec may use for a stored batch. A batch that needs more than the shared
-     * budget is decompressed alone.
-     */
-    public static final int STORED_HEAP_PERCENT = 25;
-
     /** The limit on consecutive empty gzip members, because the JDK's gzip stream recurses once for each. */
     public static final int MAX_EMPTY_GZIP_MEMBERS = 100;
 
-    private static final long HEAP_BYTES =
-            Math.min(1L << 40, Runtime.getRuntime().maxMemory());
-
-    /** The size of the shared budget in bytes. */
-    public static final long BUDGET_BYTES = HEAP_BYTES * HEAP_PERCENT / 100;
+    /** The size of the shared budget, which also limits the codec memory for a new batch. */
+    public static final long BUDGET_BYTES = MemoryShare.DECOMPRESSION.bytes();
 
     /**
      * Streams that need at most this much memory bypass the budget. Most producers' default settings need less, and the
      * number of threads bounds the total.
      */
-    private static final int UNCOUNTED_BYTES = 256 << 10;
+    public static final int UNCOUNTED_BYTES = 256 << 10;
 
+    private static final long STORED_BYTES = MemoryShare.STORED_BATCH.bytes();
     private static final int GZIP_INPUT_BYTES = 8 << 10;
     private static final Semaphore FREE_KIB = new Semaphore((int) (BUDGET_BYTES >> 10), true);
 
@@ -73,12 +63,12 @@ public final class Decompression {
     public static InputStream open(CompressionType codec, ByteBuffer records, Source source, BufferSupplier buffers)
             throws IOException {
         long bytes = CodecMemory.of(codec, records);
-        int percent = source == Source.REQUEST ? HEAP_PERCENT : STORED_HEAP_PERCENT;
-        long limit = HEAP_BYTES * percent / 100;
+        MemoryShare share = source == Source.REQUEST ? MemoryShare.DECOMPRESSION : MemoryShare.STORED_BATCH;
+        long limit = source == Source.REQUEST ? BUDGET_BYTES : STORED_BYTES;
         // A zstd window is at most 128 MiB of native memory, so the heap never prevents reading a stored zstd batch.
         if (bytes > limit && (source == Source.REQUEST || codec != CompressionType.ZSTD)) {
             throw new DecompressionLimitException("the " + codec.name + " data needs " + bytes
-                    + " bytes of memory to decompress; the limit is " + limit + " (" + percent
+                    + " bytes of memory to decompress; the limit is " + limit + " (" + share.defaultPercent()
                     + "% of the heap). Use smaller batches or a larger heap");
         }
         if (source == Source.FETCH || bytes <= UNCOUNTED_BYTES) {
@@ -97,14 +87,47 @@ public final class Decompression {
         }
     }
 
+    /** Takes memory for a decompressed record from the budget, without waiting. If it succeeds, you must call {@link #release}. */
+    public static boolean tryReserve(int bytes) {
+        return bytes <= UNCOUNTED_BYTES || FREE_KIB.tryAcquire(bytes >> 10);
+    }
+
+    public static void release(int bytes) {
+        if (bytes > UNCOUNTED_BYTES) {
+            FREE_KIB.release(bytes >> 10);
+        }
+    }
+
     /** Returns whether {@link #open} would grant the codec's memory to a batch in a request. */
     public static boolean fitsBudget(CompressionType codec, ByteBuffer records) throws IOException {
         return CodecMemory.of(codec, records) <= BUDGET_BYTES;
     }
 
+    /**
+     * Loads Snappy's native library if the codec needs it. Its streams would otherwise throw an {@link Error} at their first use, which
+     * stops a node. The other codecs fail with an exception.
+     *
+     * @throws KafkaException if the library cannot be loaded
+     */
+    public static void requireLibrary(CompressionType codec) {
+        try {
+            if (codec == CompressionType.SNAPPY) {
+                Class.forName("org.xerial.snappy.Snappy");
+            }
+        } catch (VirtualMachineError e) {
+            throw e;
+        } catch (ClassNotFoundException | Error e) {
+            throw new KafkaException(
+                    "cannot load the Snappy library (" + e
+                            + "); check that java.io.tmpdir is writable and not mounted with noexec",
+                    e);
+        }
+    }
+
     private static InputStream decoder(CompressionType codec, ByteBuffer records, BufferSupplier buffers)
             throws IOException {
         try {
+            requireLibrary(codec);
             return codec == CompressionType.GZIP
                     ? new ShallowGzip(records)
                     : Compression.of(codec).build().wrapForInput(records, BatchHeader.MAGIC, buffers);

@@ -57,6 +57,20 @@ public final class RecordStream implements AutoCloseable {
         decompressed = plain ? null : Decompression.open(codec, records, source, buffers);
     }
 
+    private RecordStream(ByteBuffer batch, int at, ByteBuffer records) {
+        this.batch = batch;
+        this.at = at;
+        this.buffers = BufferSupplier.NO_CACHING;
+        recordsLeft = BatchHeader.count(batch, at);
+        window = records;
+        decompressed = null;
+    }
+
+    /** Opens a batch whose records the caller has decompressed. The stream advances their position. */
+    public static RecordStream ofDecompressed(ByteBuffer batch, int at, ByteBuffer records) {
+        return new RecordStream(batch, at, records);
+    }
+
     /** Opens a batch from a log. */
     public static RecordStream ofStored(ByteBuffer batch, int at, BufferSupplier buffers) throws IOException {
         return new RecordStream(batch, at, Decompression.Source.LOG, buffers);
@@ -76,6 +90,36 @@ public final class RecordStream implements AutoCloseable {
         timestampDelta = readVarlong();
         offsetDelta = readVarint();
         return true;
+    }
+
+    /**
+     * Skips records below an offset by their lengths alone, before the first call of {@link #next}. Some may remain, if
+     * the batch is streamed or compaction has left gaps in it.
+     */
+    public void skipRecordsBefore(long offset) throws IOException {
+        int gaps = BatchHeader.lastOffsetDelta(batch, at) + 1 - recordsLeft;
+        long count = Math.min(recordsLeft, offset - BatchHeader.baseOffset(batch, at) - gaps);
+        if (decompressed != null || gaps < 0 || count <= 0) {
+            return;
+        }
+        int position = window.position();
+        try {
+            for (int i = 0; i < count; i++) {
+                int zigzag = 0;
+                byte next;
+                int shift = 0;
+                do {
+                    next = window.get(position++);
+                    zigzag |= (next & 0x7f) << shift;
+                    shift += 7;
+                } while (next < 0);
+                position += zigzag >>> 1;
+            }
+            window.position(position);
+        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new IOException("the records of a batch are truncated", e);
+        }
+        recordsLeft -= (int) count;
     }
 
     /** Returns the decompressed size of the record, without its length field. */
@@ -148,7 +192,19 @@ public final class RecordStream implements AutoCloseable {
 
     /** Reads the next bytes of the record into the start of an array. */
     public void read(byte[] into, int bytes) throws IOException {
-        transfer(bytes, ByteBuffer.wrap(into)::put);
+        if (bytes <= window.remaining()) {
+            consume(bytes);
+            window.get(into, 0, bytes);
+        } else {
+            transfer(bytes, ByteBuffer.wrap(into)::put);
+        }
+    }
+
+    /** Reads the next bytes of the record into a new array. The caller must have bounded the record's size. */
+    public byte[] readBytes(int bytes) throws IOException {
+        byte[] into = new byte[Math.max(0, Math.min(bytes, remaining))];
+        read(into, bytes);
+        return into;
     }
 
     /** Passes the next bytes of the record to a sink. */

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The time, randomness, threads and sockets of a node, which a simulation replaces to make runs repeatable.
+ * The time, randomness, threads, sockets and name lookups of a node, which a simulation replaces to make runs repeatable.
  * Thread-safe.
  *
  * <p>All threads are daemons. In a pool's name, {@code %d} stands for the thread's number. The caller shuts down the
@@ -47,7 +47,8 @@ public record NodeRuntime(
         ThreadFactory threads,
         ThreadFactory loopThreads,
         SelectorProvider transport,
-        SteadyClock steady)
+        SteadyClock steady,
+        NameResolver names)
         implements NodeClock {
     /** The runtime of a real process. */
     public static final NodeRuntime SYSTEM = SystemRuntime.create();
@@ -68,7 +69,8 @@ public record NodeRuntime(
                 threads,
                 loopThreads,
                 transport,
-                new SteadyClock(clock::wallMs, clock::nowNs));
+                new SteadyClock(clock::wallMs, clock::nowNs),
+                new NameResolver(clock, timers, threads, NameResolver.Source.SYSTEM));
     }
 
     /** Returns the runtime that created an event loop or its group, or {@link #SYSTEM} for a plain Netty group. */
@@ -79,12 +81,19 @@ public record NodeRuntime(
 
     /** Returns a copy with another clock. Timers are unaffected. */
     public NodeRuntime withClock(NodeClock other) {
-        return new NodeRuntime(other, random, fastRandom, timers, threads, loopThreads, transport);
+        SteadyClock itsSteady = new SteadyClock(other::wallMs, other::nowNs);
+        return new NodeRuntime(other, random, fastRandom, timers, threads, loopThreads, transport, itsSteady, names);
     }
 
     /** Returns a copy that draws all random numbers from one generator. */
     public NodeRuntime withRandom(RandomGenerator other) {
-        return new NodeRuntime(clock, other, other, timers, threads, loopThreads, transport);
+        return new NodeRuntime(clock, other, other, timers, threads, loopThreads, transport, steady, names);
+    }
+
+    /** Returns a copy that looks up host names in another source. */
+    public NodeRuntime withNames(NameResolver.Source source) {
+        NameResolver other = new NameResolver(clock, timers, threads, source);
+        return new NodeRuntime(clock, random, fastRandom, timers, threads, loopThreads, transport, steady, other);
     }
 
     @Override

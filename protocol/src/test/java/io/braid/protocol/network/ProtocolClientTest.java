@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,38 @@ class ProtocolClientTest {
         byte[] payload = new byte[(i * 37) % 40_000];
         Arrays.fill(payload, (byte) i);
         return payload;
+    }
+
+    @Test
+    void silentNameServerDoesNotBlockTheEventLoop() throws Exception {
+        CompletableFuture<Void> responds = new CompletableFuture<>();
+        EventLoopGroup loop = NodeRuntime.SYSTEM
+                .withNames(host -> {
+                    if (host.equals("silent.invalid")) {
+                        responds.join();
+                        throw new UnknownHostException(host);
+                    }
+                    return List.of(InetAddress.getLoopbackAddress());
+                })
+                .eventLoops("only", 1);
+        try (TestServer server = server(ProtocolClientTest::echo)) {
+            int port = server.server.localAddress().getPort();
+            CompletableFuture<ProtocolClient> silent = CompletableFuture.completedFuture("silent.invalid")
+                    .thenComposeAsync(host -> ProtocolClient.connect(host, port, EchoMessage.CATALOG, loop), loop);
+
+            try (ProtocolClient other = ProtocolClient.connect("other.invalid", port, EchoMessage.CATALOG, loop)
+                    .get(60, TimeUnit.SECONDS)) {
+                assertThat(send(other, new byte[1])).succeedsWithin(LONG);
+            }
+
+            responds.complete(null);
+            assertThatThrownBy(() -> silent.get(60, TimeUnit.SECONDS))
+                    .hasMessageContaining("cannot connect to silent.invalid:" + port)
+                    .hasRootCauseInstanceOf(UnknownHostException.class);
+        } finally {
+            responds.complete(null);
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
     }
 
     @Test

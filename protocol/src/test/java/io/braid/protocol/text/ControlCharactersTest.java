@@ -2,6 +2,7 @@ package io.braid.protocol.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,7 +12,8 @@ class ControlCharactersTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 7, 8, 0x0b, 0x1b, 0x7f, 0x85, 0x9b, 0x061c, 0x200f, 0x2028, 0x2029, 0x202e, 0x2066, 0x2069})
     void controlCharacterBecomesAJsonEscape(int c) {
-        assertThat(ControlCharacters.escape("a" + (char) c + "b")).isEqualTo("a\\u%04xb".formatted(c));
+        assertThat(ControlCharacters.escape("a" + (char) c + "b"))
+                .isEqualTo(String.format(Locale.ROOT, "a\\u%04xb", c));
     }
 
     @Test

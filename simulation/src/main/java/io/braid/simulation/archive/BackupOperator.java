@@ -9,6 +9,7 @@ import io.braid.broker.operator.RestoresResponse;
 import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
+import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.archive.PointOracle.Point;
@@ -19,6 +20,7 @@ import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import io.braid.simulation.topics.TopicClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -37,6 +41,9 @@ final class BackupOperator {
     private final PointOracle points;
     private final Supplier<List<TopicHistory>> topics;
     private final Set<String> canceled = new HashSet<>();
+    /** The ids of the topics that restores were asked to replace, by name. */
+    private final Map<String, Uuid> occupants = new HashMap<>();
+
     private int names;
 
     BackupOperator(Cluster cluster, Bucket bucket, PointOracle points, Supplier<List<TopicHistory>> topics) {
@@ -105,15 +112,21 @@ final class BackupOperator {
         }
     }
 
-    void restore(SeededRandom random) throws InterruptedException {
+    void restore(SeededRandom random) throws Exception {
         TopicScope scope =
                 random.oneIn(4) ? TopicScope.prefix("app.") : TopicScope.topic(random.pick(topics.get()).name);
+        String target = "restored-" + names++ + "." + scope.name();
+        boolean replaces = !scope.prefixed() && random.oneIn(2);
+        if (replaces) {
+            occupants.put(
+                    target, new TopicClient(cluster).create(target, 1, Map.of()).id());
+        }
         RestoreSpec spec = new RestoreSpec(
                 scope,
-                "restored-" + names++ + "." + scope.name(),
+                target,
                 List.of(),
                 random.oneIn(2),
-                RestoreSpec.OnConflict.FAIL);
+                replaces ? RestoreSpec.OnConflict.REPLACE : RestoreSpec.OnConflict.FAIL);
         Optional<RestoresResponse> started =
                 send(new StartRestoreRequest(spec, choose(random), false), RestoresResponse.class, random);
         if (started.isPresent() && random.oneIn(5)) {
@@ -128,7 +141,7 @@ final class BackupOperator {
     void verifyRestores(SeededRandom random) throws Exception {
         world.awaitNone(() -> {
             for (Restore restore : cluster.image().restores().running()) {
-                if (!restore.error().isEmpty() && !canceled.contains(restore.name())) {
+                if (!restore.error().isEmpty() && (restore.isReplacing() || !canceled.contains(restore.name()))) {
                     // Repeating the request ends the backoff.
                     send(
                             new StartRestoreRequest(restore.spec(), restore.point(), false),
@@ -144,8 +157,14 @@ final class BackupOperator {
         for (Restore restore : cluster.image().restores().all()) {
             String prefix =
                     restore.spec().target().substring(0, restore.spec().target().indexOf('.') + 1);
-            if (restore.phase() == Restore.Phase.DONE) {
-                world.tally.count("online restores");
+            Uuid occupant = occupants.get(restore.spec().target());
+            boolean kept = occupant != null && cluster.image().hasTopic(occupant);
+            world.check(
+                    cluster.image().topicNames(restore.stagedPrefix(), "").isEmpty(),
+                    "a finished restore leaves no staged topic",
+                    restore::toString);
+            if (restore.phase() == Restore.Phase.DONE && !kept) {
+                world.tally.count(occupant == null ? "online restores" : "topics replaced by restores");
                 new CopyReader(cluster, cluster.ledger, prefix)
                         .require(owed(points.named(restore.point())).stream()
                                 .filter(write -> restore.spec().scope().contains(write.topic.name))
@@ -153,10 +172,11 @@ final class BackupOperator {
             } else {
                 world.check(
                         canceled.contains(restore.name())
-                                && cluster.image().topicsAfter(TopicScope.prefix(prefix), "").stream()
-                                        .findAny()
-                                        .isEmpty(),
-                        "a canceled restore leaves no topic",
+                                && cluster.image().topicsWithPrefix(prefix).stream()
+                                        .map(TopicImage::id)
+                                        .toList()
+                                        .equals(Stream.ofNullable(occupant).toList()),
+                        "a canceled restore leaves the topics unchanged",
                         restore::toString);
             }
         }

@@ -11,6 +11,7 @@ import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.disk.SimDriver;
 import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.keys.KeyAudit;
 import io.braid.simulation.ledger.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,10 @@ final class OfflineRestore {
         world.await("the offline restore", () -> commands.stream().noneMatch(SimProcess::isAlive));
         target.start();
         new CopyReader(target, source.ledger, "").require(owed);
+        // A scan cannot reach the end of a partition whose last records are missing.
+        if (copy.damaged.isEmpty()) {
+            new KeyAudit(target).verify("app.", "keyed.");
+        }
         world.tally.count(partial ? "partial offline restores" : "offline restores");
         target.admin().close();
         target.machines.forEach(Machine::kill);

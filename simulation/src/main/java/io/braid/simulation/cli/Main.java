@@ -10,6 +10,7 @@ import io.braid.simulation.run.Simulator;
 import io.braid.simulation.scale.ScaleCommand;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -187,9 +188,14 @@ public final class Main implements Callable<Integer> {
                     }
                 });
         print(String.format(
+                Locale.ROOT,
                 "%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s",
-                runs, failures, events, simulatedMs / 3_600_000.0, (System.nanoTime() - started) / 1e9));
-        tally.forEach((description, times) -> print(String.format("  %-32s %d", description, times)));
+                runs,
+                failures,
+                events,
+                simulatedMs / 3_600_000.0,
+                (System.nanoTime() - started) / 1e9));
+        tally.forEach((description, times) -> print(String.format(Locale.ROOT, "  %-32s %d", description, times)));
         return failures == 0 ? 0 : 1;
     }
 

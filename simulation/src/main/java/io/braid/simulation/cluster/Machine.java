@@ -1,6 +1,7 @@
 package io.braid.simulation.cluster;
 
 import io.braid.broker.BraidNode;
+import io.braid.broker.DescriptorTable;
 import io.braid.broker.NodePlatform;
 import io.braid.broker.NodeStartException;
 import io.braid.broker.config.ConfigException;
@@ -12,6 +13,7 @@ import io.braid.simulation.SimClock;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.disk.SimDisk;
 import io.braid.simulation.disk.SimDriver;
+import io.braid.simulation.disk.SimMemory;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Host;
 import java.nio.file.FileSystem;
@@ -31,11 +33,15 @@ public final class Machine {
     /** Whether a fault has ever corrupted flushed data. */
     public boolean corrupted;
 
+    /** Whether a fault has ever corrupted or deleted a file of a key index, which loses no data. */
+    public boolean keyIndexCorrupted;
+
     private final Cluster cluster;
     private final World world;
     private SimProcess process;
     private BraidNode node;
-    private int boots;
+    private BraidNode stoppingNode;
+    private SimMemory memory = new SimMemory();
 
     Machine(Cluster cluster, int id, SeededRandom random) {
         this.cluster = cluster;
@@ -58,6 +64,7 @@ public final class Machine {
         process.onKill(() -> {
             disk.kill();
             node = null;
+            stoppingNode = null;
         });
         process.start("main", () -> serve(files));
     }
@@ -67,10 +74,11 @@ public final class Machine {
                 process.runtime(),
                 files,
                 new SimDriver(),
-                "boot-" + boots,
+                memory,
                 settings -> cluster.stores.apply(this),
                 logs -> logs.withSegmentBytes(128 << 10, 256 << 10).withCheckpointMinBytes(16 << 10),
-                cluster.quorum);
+                cluster.quorum,
+                DescriptorTable.UNKNOWN);
         Optional<String> failure;
         try {
             node = BraidNode.start(config(), platform);
@@ -115,6 +123,7 @@ public final class Machine {
         SimProcess stopping = process;
         if (isServing()) {
             stopping.start("shutdown", node::close);
+            stoppingNode = node;
             node = null;
         } else {
             kill();
@@ -127,7 +136,7 @@ public final class Machine {
         host.powerOff();
         kill();
         disk.losePower();
-        boots++;
+        memory = new SimMemory();
     }
 
     /** Returns the current or last process. */
@@ -150,7 +159,16 @@ public final class Machine {
 
     /** Returns the metadata of a serving node. */
     public ClusterImage image() {
-        return Probes.read(node, "broker.metadata", MetadataSource.class).image();
+        return imageOf(node);
+    }
+
+    /** Returns the metadata of a node that may respond to clients, which it also does while it stops. */
+    public Optional<ClusterImage> imageInUse() {
+        return Optional.ofNullable(isServing() ? node : stoppingNode).map(Machine::imageOf);
+    }
+
+    private static ClusterImage imageOf(BraidNode running) {
+        return Probes.read(running, "broker.metadata", MetadataSource.class).image();
     }
 
     boolean reaches(Machine other) {

@@ -5,6 +5,7 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.network.ReconnectingLink;
 import io.braid.protocol.page.PageApis;
@@ -38,7 +39,13 @@ public final class Requests {
     private static ApiCatalog catalog() {
         ApiCatalog.Builder all = ApiCatalog.builder();
         Stream.of(ApiKeys.values()).filter(key -> ApiDescriptors.has(key.id)).forEach(all::kafka);
-        Stream.of(OperatorApis.CATALOG, PageApis.CATALOG, FeedApis.CATALOG, ScanApis.CATALOG, WatchApi.CATALOG)
+        Stream.of(
+                        OperatorApis.CATALOG,
+                        PageApis.CATALOG,
+                        FeedApis.CATALOG,
+                        ScanApis.CATALOG,
+                        KeyApis.CATALOG,
+                        WatchApi.CATALOG)
                 .forEach(catalog -> catalog.apis().forEach(all::add));
         return all.build();
     }

@@ -132,7 +132,11 @@ public final class SimDisk {
 
     /** Kills the process, and loses a random part of everything that was not fsynced. */
     public void losePower() {
-        int percent = SURVIVAL_PERCENTS[random.nextInt(SURVIVAL_PERCENTS.length)];
+        loseCache(SURVIVAL_PERCENTS[random.nextInt(SURVIVAL_PERCENTS.length)]);
+    }
+
+    /** Like {@link #losePower}, and keeps this percentage of the changes that were not fsynced. */
+    public void loseCache(int percent) {
         trace.accept("power loss, " + percent + "% survives");
         kill();
         root.losePower(() -> random.nextInt(100) < percent);

@@ -194,7 +194,8 @@ public final class DiskFaults implements Workload {
         return machine::start;
     }
 
-    private static List<Path> find(Path root, String namePattern) throws IOException {
+    /** Returns the files of shards whose names match a pattern. */
+    public static List<Path> find(Path root, String namePattern) throws IOException {
         try (Stream<Path> all = Files.walk(root)) {
             return all.filter(file -> file.toString().contains("/shards/")
                             && file.getFileName().toString().matches(namePattern))

@@ -69,6 +69,7 @@ public final class MachineFaults implements Workload {
                     return () -> machine.process().starve("", 0);
                 }),
                 outages.destructive("power loss", 10, this::losePower),
+                outages.destructive("volume loses its cache", 10, this::loseCache),
                 new Action("force a Raft election", 6, random -> cluster.quorum.forceElection()),
                 new Action("reset connections", 10, random -> random.pick(cluster.machines)
                         .host
@@ -105,6 +106,23 @@ public final class MachineFaults implements Workload {
         }
         dark.forEach(Machine::losePower);
         return () -> dark.forEach(Machine::start);
+    }
+
+    /** Remounts a volume without a reboot, and restarts its node before it is fenced. Other killed nodes lose nothing. */
+    private SimProcess.Task loseCache(Machine machine, SeededRandom random) throws InterruptedException {
+        if (random.oneIn(3)) {
+            cluster.machines.forEach(Machine::kill);
+        }
+        machine.kill();
+        machine.disk.loseCache(random.pick(List.of(0, 30)));
+        machine.start();
+        if (random.oneIn(3)) {
+            // The node may die after its recovery has found the loss, but before it has left the ISR.
+            Thread.sleep(random.between(1, 30));
+            machine.kill();
+            machine.start();
+        }
+        return () -> cluster.machines.forEach(Machine::start);
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class Outages {
     }
 
     /** Returns a fault that loses no data, so that it may overlap with the faults of other machines. */
-    Action harmless(String name, int weight, Fault fault) {
+    public Action harmless(String name, int weight, Fault fault) {
         return new Action(name, weight, random -> {
             Machine machine = random.pick(cluster.machines);
             // A second fault is rare, so that the cluster makes progress most of the time.

@@ -16,7 +16,7 @@ public final class ProcessStatics {
     private static final String SAME = "";
     private static final String CONSTRUCTOR = "<init>";
 
-    /** The method that creates each field's value. That of a SHARED cache takes a size. */
+    /** The method that creates each field's value. */
     private static final Map<String, String> FACTORIES = Map.ofEntries(
             Map.entry("io/netty/util/concurrent/GlobalEventExecutor.INSTANCE", CONSTRUCTOR),
             Map.entry("io/netty/util/concurrent/DefaultThreadFactory.poolId", SAME),
@@ -26,8 +26,9 @@ public final class ProcessStatics {
             Map.entry("io/braid/client/network/LoginExchange.HASHING", "hashing"),
             Map.entry("org/apache/kafka/common/record/internal/CompressionRatioEstimator.COMPRESSION_RATIO", SAME),
             Map.entry("io/braid/client/producer/CompressionPool.POOL", "create"),
-            Map.entry("io/braid/log/index/FenceCache.SHARED", CONSTRUCTOR),
-            Map.entry("io/braid/log/read/SortedWindows.SHARED", "ofHeap"),
+            Map.entry("io/braid/log/index/FenceCache.SHARED", "ofProcess"),
+            Map.entry("io/braid/log/read/SortedWindows.SHARED", "ofProcess"),
+            Map.entry("io/braid/log/segment/MappingBudget.PROCESS", CONSTRUCTOR),
             Map.entry("io/braid/protocol/runtime/NodeRuntime.SYSTEM", SAME));
 
     private static final Set<String> COPIED_TYPES = Set.of(
@@ -77,17 +78,14 @@ public final class ProcessStatics {
         try {
             Class<?> owner =
                     Class.forName(field.substring(0, field.indexOf('.')).replace('/', '.'));
-            boolean cache = field.endsWith(".SHARED");
-            Class<?>[] types = cache ? new Class<?>[] {long.class} : new Class<?>[0];
-            Object[] arguments = cache ? new Object[] {Calls.maxMemory(null)} : new Object[0];
             if (factory.equals(CONSTRUCTOR)) {
-                Constructor<?> constructor = owner.getDeclaredConstructor(types);
+                Constructor<?> constructor = owner.getDeclaredConstructor();
                 constructor.setAccessible(true);
-                return constructor.newInstance(arguments);
+                return constructor.newInstance();
             }
-            Method method = owner.getDeclaredMethod(factory, types);
+            Method method = owner.getDeclaredMethod(factory);
             method.setAccessible(true);
-            return method.invoke(null, arguments);
+            return method.invoke(null);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot create " + field, e);
         }

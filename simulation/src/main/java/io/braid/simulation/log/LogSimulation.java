@@ -27,6 +27,11 @@ public final class LogSimulation {
     public static final int DEFAULT_STEPS = 1_500;
 
     private static final long TICK_US = 100_000;
+
+    /** One seed in this many has pauses, which are long enough for the checkpoint of an idle log. */
+    private static final int PAUSING_SEEDS = 5;
+
+    private static final long PAUSE_US = 6_000_000;
     private static final int HEAL_TICKS = 2_000;
     private static final CompactionLimits LIMITS = new CompactionLimits(64 << 10, 0.9);
     private static final CompactionPolicy POLICY = new CompactionPolicy() {
@@ -70,6 +75,9 @@ public final class LogSimulation {
         try {
             while (timeline.steps() < steps) {
                 act(run.chance().pick(processes));
+                if (run.seed() % PAUSING_SEEDS == 0 && run.chance().oneIn(15)) {
+                    pause();
+                }
                 tick();
             }
             heal();
@@ -139,8 +147,18 @@ public final class LogSimulation {
                 process.attempt("poll", process::poll);
             }
         }
+        pass(run.chance().between(0, TICK_US));
+    }
+
+    private void pause() {
+        replicas.replicate();
+        replicas.commit();
+        pass(PAUSE_US);
+    }
+
+    private void pass(long durationUs) {
         boolean[] elapsed = {false};
-        run.timeline().after(run.chance().between(0, TICK_US), () -> elapsed[0] = true);
+        run.timeline().after(durationUs, () -> elapsed[0] = true);
         while (!elapsed[0]) {
             run.timeline().step();
         }

@@ -12,6 +12,7 @@ import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.MachineFaults;
 import io.braid.simulation.kernel.SimProcess;
+import io.braid.simulation.keys.KeyAudit;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -167,6 +168,7 @@ public final class MirrorWorkload implements Workload {
         cutovers.checkFinished();
         cutovers.resumeGroup();
         operator.delete();
+        new KeyAudit(standby).verify("app.");
         standby.admin().close(Duration.ZERO);
         standby.machines.forEach(Machine::kill);
     }

@@ -19,6 +19,9 @@ final class SimSelector extends AbstractSelector {
     /** A thread that polls this often without waiting lets other threads run. */
     private static final int POLLS_PER_TURN = 16;
 
+    /** Kafka's producer polls continuously during some outages. It then pauses for this time, or until an event. */
+    private static final long SPIN_PAUSE_NS = 10_000_000;
+
     private final List<Key> keys = new ArrayList<>();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
     private SimThread waiter;
@@ -59,7 +62,9 @@ final class SimSelector extends AbstractSelector {
     @Override
     public int selectNow() {
         if (++polls > POLLS_PER_TURN) {
-            block(0);
+            boolean spins =
+                    !woken && collect() == 0 && Thread.currentThread().getName().startsWith("kafka-producer");
+            block(spins ? SPIN_PAUSE_NS : 0);
         }
         woken = false;
         return collect();

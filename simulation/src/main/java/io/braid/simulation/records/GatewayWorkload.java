@@ -23,7 +23,7 @@ public final class GatewayWorkload implements Workload {
         }
     }
 
-    static String bootstrap(Cluster cluster) {
+    public static String bootstrap(Cluster cluster) {
         return cluster.bootstrap().replace(":9092", ":" + PORT);
     }
 

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -56,8 +57,11 @@ public final class SchemaWorkload implements Workload {
     /** A record with one optional field. Two are incompatible if they give the same field different types. */
     private record Candidate(int field, String type) {
         String text() {
-            return "{'type':'record','name':'R','fields':[{'name':'f%d','type':['null','%s'],'default':null}]}"
-                    .formatted(field, type)
+            return String.format(
+                            Locale.ROOT,
+                            "{'type':'record','name':'R','fields':[{'name':'f%d','type':['null','%s'],'default':null}]}",
+                            field,
+                            type)
                     .replace('\'', '"');
         }
     }

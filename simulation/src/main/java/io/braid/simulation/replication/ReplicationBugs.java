@@ -120,6 +120,12 @@ public final class ReplicationBugs {
                     SHARD + "InSyncWithdrawal.refusesToLead",
                     call -> false),
             bug(
+                    "lost-cache-unnoticed",
+                    "a replica stays in sync although its volume lost unflushed entries without a reboot",
+                    "none",
+                    "io.braid.log.SharedLog.unreachedEntries",
+                    call -> Optional.empty()),
+            bug(
                     "parked-append-overtaken",
                     "an append overtakes one to the same partition that waits for its rows",
                     "cold-state",

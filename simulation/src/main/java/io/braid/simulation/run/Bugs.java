@@ -3,6 +3,7 @@ package io.braid.simulation.run;
 import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.coordinators.TransactionBugs;
+import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
@@ -27,6 +28,7 @@ public final class Bugs {
         all.addAll(ArchiveBugs.ALL);
         all.addAll(TransactionBugs.ALL);
         all.addAll(ConditionWorkload.BUGS);
+        all.addAll(KeyWorkload.BUGS);
         all.addAll(SchemaWorkload.BUGS);
         return all;
     }

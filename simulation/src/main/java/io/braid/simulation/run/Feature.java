@@ -10,6 +10,7 @@ import io.braid.simulation.coordinators.TokenWorkload;
 import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
+import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
@@ -208,6 +209,16 @@ public enum Feature {
      * rejected by a broker.
      */
     SCHEMAS(SchemaWorkload::new),
+    /**
+     * Plain, transactional and conditional writers with different partitioners compete for the keys of a permanent, a
+     * compacted and an expiring topic, while readers use every kind of read by key; an operator changes {@code
+     * key.index} and {@code key.partitioner}, adds partitions, deletes records and re-creates the topics; index files
+     * are corrupt or missing; an isolated leader is asked to read.
+     *
+     * <p>Checks: every page matches the acknowledged writes and a full scan, also in shared, restored and mirrored
+     * topics; conditional appends are linearizable; in the end, reads and appends succeed.
+     */
+    KEYS(KeyWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

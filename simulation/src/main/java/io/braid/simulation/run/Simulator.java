@@ -30,6 +30,7 @@ public final class Simulator implements AutoCloseable {
             "-ea:io.braid...",
             "-Xmx2g",
             "-Xmn256m",
+            "-XX:ReservedCodeCacheSize=240m", // also without the optimizing compiler
             "-XX:+UseSerialGC",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-OmitStackTraceInFastThrow",

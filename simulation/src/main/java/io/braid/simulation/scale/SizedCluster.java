@@ -7,6 +7,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -74,6 +75,6 @@ final class SizedCluster {
     }
 
     static String topic(String family, int number) {
-        return String.format("team-%03d.%s.events-%06d", number % 500, family, number);
+        return String.format(Locale.ROOT, "team-%03d.%s.events-%06d", number % 500, family, number);
     }
 }

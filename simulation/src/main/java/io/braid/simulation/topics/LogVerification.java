@@ -11,9 +11,13 @@ import java.nio.file.Path;
 
 /** Stops one node and checks its files as {@code braid log verify} does. It must be the last workload of a run. */
 public record LogVerification(Cluster cluster) implements Workload, LogVisitor {
+    private Machine machine() {
+        return cluster.world.random("log verification").pick(cluster.machines);
+    }
+
     @Override
     public void verify() throws Exception {
-        Machine machine = cluster.world.random("log verification").pick(cluster.machines);
+        Machine machine = machine();
         if (machine.corrupted) {
             return; // A node repairs a corrupt file only when it reads it.
         }
@@ -34,6 +38,9 @@ public record LogVerification(Cluster cluster) implements Workload, LogVisitor {
 
     @Override
     public void onProblem(LogProblem problem) {
-        cluster.world.check(false, "a clean shutdown leaves consistent files", problem::toString);
+        cluster.world.check(
+                machine().keyIndexCorrupted && problem.file().endsWith("keys"),
+                "a clean shutdown leaves consistent files",
+                problem::toString);
     }
 }

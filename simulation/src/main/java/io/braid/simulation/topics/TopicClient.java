@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -44,6 +45,21 @@ public record TopicClient(Cluster cluster) {
             return cluster.image().topic(name).isPresent();
         });
         return cluster.image().topic(name).orElseThrow();
+    }
+
+    /** Deletes a topic, and waits for all brokers, because one with old metadata may still serve it under the name. */
+    public void delete(String name, Consumer<Uuid> onDeleting) throws Exception {
+        cluster.world.await("the deletion of " + name, () -> {
+            Optional<Uuid> id = cluster.image().topic(name).map(TopicImage::id);
+            if (id.isPresent()) {
+                onDeleting.accept(id.get());
+                cluster.changes().delete(name, id.get());
+            }
+            return cluster.image().topic(name).isEmpty()
+                    && cluster.machines.stream()
+                            .noneMatch(machine -> machine.isServing()
+                                    && machine.image().topic(name).isPresent());
+        });
     }
 
     /** Tries to change a setting of a topic, or of a rule if the name ends with an asterisk. */

@@ -1,7 +1,6 @@
 package io.braid.simulation.topics;
 
 import io.braid.broker.shard.replica.ShardStore;
-import io.braid.image.TopicImage;
 import io.braid.log.table.PartitionTable;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
@@ -15,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
@@ -75,7 +73,7 @@ public final class TopicWorkload implements Workload {
 
     private void use(String name, SeededRandom random) throws Exception {
         // A creation that timed out may have taken effect after the last deletion.
-        delete(name);
+        client.delete(name, deleted::add);
         int wanted = (int) (random.oneIn(4) ? random.between(200, 600) : random.between(1, 4));
         TopicHistory topic =
                 cluster.ledger.add(name, client.create(name, wanted, Map.of()).partitionCount());
@@ -90,24 +88,9 @@ public final class TopicWorkload implements Workload {
         client.readChecked(topic);
         // This record has a separate history, because a late creation could receive it.
         writer.send(cluster.ledger.add(name, 1), 0);
-        delete(name);
+        client.delete(name, deleted::add);
         writer.kill();
         world.tally.count("topics created and deleted");
-    }
-
-    /** Waits for all brokers, because a broker with old metadata may still serve the old topic under the name. */
-    private void delete(String name) throws Exception {
-        world.await("the deletion of " + name, () -> {
-            Optional<Uuid> id = cluster.image().topic(name).map(TopicImage::id);
-            if (id.isPresent()) {
-                deleted.add(id.get());
-                cluster.changes().delete(name, id.get());
-            }
-            return cluster.image().topic(name).isEmpty()
-                    && cluster.machines.stream()
-                            .noneMatch(machine -> machine.isServing()
-                                    && machine.image().topic(name).isPresent());
-        });
     }
 
     @Override

@@ -64,6 +64,46 @@ class SimulationTest {
                 .containsExactlyElementsOf(events);
     }
 
+    /** The only action remounts a volume. PlantedBugTest proves that the oracles notice if the replica stays in sync. */
+    @Test
+    void replicaWhoseVolumeLosesItsCacheWithoutARebootWithdraws() {
+        Plan plan = Plan.of(2, "none", "none").withSteps(1_600).withOnly(List.of(7_781));
+        List<String> trace = new ArrayList<>();
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            Outcome outcome = simulator.run(plan, trace::add);
+            assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        }
+        assertThat(trace)
+                .anyMatch(line -> line.contains("the volume lost unflushed entries without a reboot"))
+                .noneMatch(line -> line.contains("event=log_directory_unverified"));
+    }
+
+    /** The only action cuts a leader off from its peers, and reads from it after another broker has replaced it. */
+    @Test
+    void isolatedLeaderRejectsReadsByKey() {
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            Outcome outcome =
+                    simulator.run(Plan.of(30, "keys", "none").withSteps(400).withOnly(List.of(478)));
+            assertThat(outcome.violation()).as(outcome.describe()).isNull();
+            assertThat(outcome.tally())
+                    .containsKeys(
+                            "key reads from isolated leaders: NOT_LEADER_OR_FOLLOWER",
+                            "key reads: records checked",
+                            "key appends: successes checked",
+                            "key appends: conflicts checked");
+        }
+    }
+
+    /** A follower becomes the leader while its active segment has an aborted record that the archive has compacted. */
+    @Test
+    void newLeaderOfATieredTableReturnsNoAbortedRecord() {
+        try (Simulator simulator = Simulator.forFewRuns()) {
+            Outcome outcome =
+                    simulator.run(Plan.of(203, "archive,gateways,keys", "none").withSteps(2_400));
+            assertThat(outcome.violation()).as(outcome.describe()).isNull();
+        }
+    }
+
     private static List<String> passingTrace(Simulator simulator, long seed, String features) {
         List<String> trace = new ArrayList<>();
         Outcome outcome = simulator.run(Plan.of(seed, features, "none").withSteps(STEPS), trace::add);

@@ -19,6 +19,7 @@ import io.braid.controller.NewTopicDefaults;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.PrefixRules;
+import io.braid.image.TopicImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +116,12 @@ public final class ResourceConfigs {
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
         return switch (resource.type()) {
             case TOPIC ->
-                topics.checkTogether(overrides(image, resource, resulting), dynamic)
+                TopicConfigs.checkKeyIndex(
+                                resulting,
+                                image.topic(resource.name())
+                                        .filter(TopicImage::internal)
+                                        .isPresent())
+                        .or(() -> topics.checkTogether(overrides(image, resource, resulting), dynamic))
                         .flatMap(ResourceConfigs::invalidConfig);
             case BROKER ->
                 brokers.checkTogether(brokerConfigs(dynamic, resource, resulting))

@@ -3,6 +3,7 @@ package io.braid.broker.fetch;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
@@ -73,6 +74,7 @@ public final class FetchHandler implements ApiHandler {
                 shards,
                 metadata,
                 hasLiveSession,
+                shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
                 new ReplicaSelector(brokerId, rackAware),
                 readers,

@@ -299,8 +299,16 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
         return divergence;
     }
 
+    /** Returns whether the client must change its position because this leader's log ends before it. */
+    boolean isAheadOfLog() {
+        return error == Errors.OFFSET_OUT_OF_RANGE
+                ? fetchOffset > snapshot.logEndOffset() || lastFetchedEpoch > snapshot.leaderEpoch()
+                : divergence.isPresent();
+    }
+
     void fail(Errors cause) {
         error = cause;
+        divergence = Optional.empty();
     }
 
     /** Returns the download from the object store that the records wait for, or null. */

@@ -15,10 +15,13 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -275,7 +278,7 @@ final class FetchRound {
         if (!reads.hasCold()) {
             failMissing(reading);
             if (FetchReader.allHot(reading)) {
-                conclude(read(reading));
+                confirmEnds(read(reading));
                 return;
             }
         }
@@ -283,7 +286,7 @@ final class FetchRound {
             reads.loadCold();
             failMissing(reading);
             FetchReader.ReadResult found = read(reading);
-            eventLoop.execute(() -> conclude(found));
+            eventLoop.execute(() -> confirmEnds(found));
         });
     }
 
@@ -314,6 +317,28 @@ final class FetchRound {
                 FetchReader.read(partitions, params.minBytes(), maxBytes, service.allocator(), service.budget());
         quota.charge(found.bytes());
         return found;
+    }
+
+    /**
+     * Delays the response to a client that is ahead of a log until the followers confirm this leader. Otherwise, a leader
+     * that does not know its successor yet would make the client reset its position, and skip or repeat records.
+     */
+    private void confirmEnds(FetchReader.ReadResult found) {
+        if (candidates.stream().noneMatch(FetchPartition::isAheadOfLog)) {
+            conclude(found);
+            return;
+        }
+        List<FetchPartition> ahead =
+                candidates.stream().filter(FetchPartition::isAheadOfLog).toList();
+        Map<Integer, CompletableFuture<Boolean>> confirmed = new HashMap<>();
+        ahead.forEach(p -> confirmed.computeIfAbsent(p.shardId(), service.confirmLeader()::apply));
+        var unused = CompletableFuture.allOf(confirmed.values().toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> eventLoop.execute(() -> {
+                    ahead.stream()
+                            .filter(p -> !confirmed.get(p.shardId()).join())
+                            .forEach(p -> p.fail(Errors.OFFSET_NOT_AVAILABLE));
+                    conclude(found);
+                }));
     }
 
     private void conclude(FetchReader.ReadResult found) {

@@ -8,6 +8,7 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.topic.TopicAutoCreator;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPlacementTag;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -158,7 +159,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         BitSet shown = describable(caller, names, memory);
         Iterable<TopicImage> visible = () -> select(all, shown, topic -> topic);
         int maxPartitions = maxPartitions(visible, view, version, memory);
-        MetadataTopics topics = new MetadataTopics(view, version);
+        MetadataTopics topics = new MetadataTopics(view, version, KeyPlacementTag.isRequested(request));
         boolean operations = wantsOperations(version, request);
         return new StreamedMetadataResponse(
                 frame(caller, version, request, view),
@@ -216,7 +217,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         request.topics().forEach(topic -> ids.add(topic.topicId()));
         ids.remove(Uuid.ZERO_UUID);
         int maxPartitions = maxPartitions(visible(caller, ids, view.image()::topic), view, version, memory);
-        MetadataTopics topics = new MetadataTopics(view, version);
+        MetadataTopics topics = new MetadataTopics(view, version, KeyPlacementTag.isRequested(request));
         for (Uuid id : ids) {
             Optional<TopicImage> topic = view.image().topic(id);
             if (topic.isEmpty()) {
@@ -260,7 +261,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
             ResponseMemory memory) {
         ListenerView view = views.of(caller.listener());
         int maxPartitions = maxPartitions(visible(caller, names, view.image()::topic), view, version, memory);
-        MetadataTopics topics = new MetadataTopics(view, version);
+        MetadataTopics topics = new MetadataTopics(view, version, KeyPlacementTag.isRequested(request));
         MetadataResponseData response = frame(caller, version, request, view);
         for (String name : names) {
             if (!mayDescribe(caller, name)) {

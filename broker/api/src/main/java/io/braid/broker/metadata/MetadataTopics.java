@@ -2,6 +2,8 @@ package io.braid.broker.metadata;
 
 import io.braid.image.Placement;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacementTag;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -25,21 +27,29 @@ final class MetadataTopics {
 
     private final ListenerView view;
     private final short version;
+    private final boolean placements;
     private final Int2ObjectHashMap<byte[]> entriesByShard = new Int2ObjectHashMap<>();
 
-    MetadataTopics(ListenerView view, short version) {
+    /** @param placements whether the client requested {@link KeyPlacementTag} */
+    MetadataTopics(ListenerView view, short version, boolean placements) {
+        this.placements = placements;
         this.view = view;
         this.version = version;
     }
 
-    /** Returns a topic with only its partitions set. It must be encoded in this object's version. */
+    /** Returns a topic with only its partitions and key placement set. It must be encoded in this object's version. */
     MetadataResponseTopic withPartitions(TopicImage topic) {
         // A moved partition has its own leader epoch.
-        boolean copies = topic.relocations().isEmpty()
+        boolean tagged = placements && topic.keyPlacement().partitioner() != KeyPartitioner.NONE;
+        boolean copies = !tagged
+                && topic.relocations().isEmpty()
                 && topic.partitionCount() / MIN_PARTITIONS_PER_SHARD
                         >= topic.placements().last().modulus();
-        return (copies ? new WideTopic(topic) : new MetadataResponseTopic())
-                .setPartitions(new MetadataPartitions(view, topic, version));
+        MetadataResponseTopic response = copies ? new WideTopic(topic) : new MetadataResponseTopic();
+        if (tagged) {
+            KeyPlacementTag.add(response, topic.keyPlacement());
+        }
+        return response.setPartitions(new MetadataPartitions(view, topic, version));
     }
 
     private byte[] encode(Message message) {

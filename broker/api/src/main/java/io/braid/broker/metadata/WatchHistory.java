@@ -5,6 +5,7 @@ import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.HeapMeter;
+import io.braid.protocol.memory.MemoryShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import java.util.Set;
 public final class WatchHistory {
     static final int MAX_CHANGES = 1_024;
     static final int MAX_ENTRIES = 100_000;
-    private static final long MAX_NAME_BYTES = Runtime.getRuntime().maxMemory() / 128;
+    private static final long MAX_NAME_BYTES = MemoryShare.WATCH_HISTORY.bytes();
 
     /**
      * The difference between two versions.

@@ -7,6 +7,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.MetadataWatchResponse.Coverage;
@@ -144,8 +145,15 @@ public final class WatchResponses {
         if (last != null && last.topic().equals(found)) {
             return last.response();
         }
+        KeyPlacement keys = found.keyPlacement();
         var described = new MetadataWatchResponse.Topic(
-                name, Errors.NONE, found.id(), found.partitionCount(), WatchRules.of(image, found));
+                name,
+                Errors.NONE,
+                found.id(),
+                found.partitionCount(),
+                WatchRules.of(image, found),
+                keys.partitioner().id(),
+                keys.epoch());
         if (!found.relocations().isEmpty()) {
             lastMoved = new Described(found, described);
         }

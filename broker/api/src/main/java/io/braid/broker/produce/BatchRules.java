@@ -14,6 +14,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
  *     (max.decompressed.message.bytes)
  * @param schemas null, except in the copy for one request to a topic with schema validation
+ * @param keys null, except in the copy for one batch whose keys must be read
  */
 public record BatchRules(
         int maxBatchBytes,
@@ -23,7 +24,8 @@ public record BatchRules(
         boolean keysRequired,
         CompressionType codec,
         int maxRecordBytes,
-        SchemaCheck schemas) {
+        SchemaCheck schemas,
+        KeyScan.Rules keys) {
 
     /** The maximum decompressed size of a batch. This protects consumers; the broker only streams the records. */
     public static final long MAX_DECOMPRESSED_BYTES = 512L << 20;
@@ -44,10 +46,19 @@ public record BatchRules(
                 keysRequired,
                 codec,
                 Integer.MAX_VALUE,
+                null,
                 null);
     }
 
     BatchRules with(SchemaCheck check) {
+        return with(check, keys);
+    }
+
+    BatchRules with(KeyScan.Rules keyRules) {
+        return with(schemas, keyRules);
+    }
+
+    private BatchRules with(SchemaCheck check, KeyScan.Rules keyRules) {
         return new BatchRules(
                 maxBatchBytes,
                 logAppendTime,
@@ -56,7 +67,8 @@ public record BatchRules(
                 keysRequired,
                 codec,
                 maxRecordBytes,
-                check);
+                check,
+                keyRules);
     }
 
     boolean validatesPayloads() {

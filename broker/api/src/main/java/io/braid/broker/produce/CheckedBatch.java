@@ -12,8 +12,15 @@ import org.apache.kafka.common.protocol.Errors;
  * @param badRecords the records that caused the rejection, if it is due to individual records
  * @param batch the batch to append, either a slice of the request or a re-encoded copy; null after an error
  * @param logAppendTimeMs the timestamp that the broker set, or -1
+ * @param keys null unless the rules required reading the keys
  */
-record CheckedBatch(Errors error, String message, List<BadRecord> badRecords, ByteBuffer batch, long logAppendTimeMs) {
+record CheckedBatch(
+        Errors error,
+        String message,
+        List<BadRecord> badRecords,
+        ByteBuffer batch,
+        long logAppendTimeMs,
+        KeyScan keys) {
     /**
      * An invalid record.
      *
@@ -27,10 +34,10 @@ record CheckedBatch(Errors error, String message, List<BadRecord> badRecords, By
     }
 
     static CheckedBatch rejected(Errors error, String message, List<BadRecord> badRecords) {
-        return new CheckedBatch(error, message, badRecords, null, -1);
+        return new CheckedBatch(error, message, badRecords, null, -1, null);
     }
 
-    static CheckedBatch accepted(ByteBuffer batch, long logAppendTimeMs) {
-        return new CheckedBatch(Errors.NONE, null, List.of(), batch, logAppendTimeMs);
+    static CheckedBatch accepted(ByteBuffer batch, long logAppendTimeMs, KeyScan keys) {
+        return new CheckedBatch(Errors.NONE, null, List.of(), batch, logAppendTimeMs, keys);
     }
 }

@@ -59,7 +59,13 @@ final class CompressedRecords {
         has(MAX_VARINTS_BYTES);
         window.position(scan.addNumbers(window, window.position(), index));
         int keyLength = readVarint();
-        ByteBuffer key = readField(keyLength, end, schemas == null ? 0 : schemas.bytesNeeded(RecordPart.KEY));
+        int keptBytes = Math.max(
+                scan.keys() == null ? 0 : KeyScan.MAX_COPIED_KEY_BYTES,
+                schemas == null ? 0 : schemas.bytesNeeded(RecordPart.KEY));
+        ByteBuffer key = readField(keyLength, end, keptBytes);
+        if (scan.keys() != null) {
+            scan.keys().onKey(key, 0, keyLength);
+        }
         scan.addKey(keyLength >= 0);
         int valueLength = readVarint();
         ByteBuffer value = readField(valueLength, end, schemas == null ? 0 : schemas.bytesNeeded(RecordPart.VALUE));

@@ -72,11 +72,13 @@ public final class ConfiguredTopicRules implements TopicRules {
                         s.compact(),
                         codec(s.compressionType()),
                         s.maxDecompressedMessageBytes(),
+                        null,
                         null),
                 s.minInsyncReplicas(),
                 Stream.of(s.keySchema(), s.valueSchema())
                         .filter(part -> part.validation() != SchemaValidation.NONE)
-                        .toList());
+                        .toList(),
+                s.keyIndex());
     }
 
     /** Returns the codec, or null to keep the producer's. */

@@ -2,11 +2,16 @@ package io.braid.broker.produce;
 
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.TransactionalWriter;
+import io.braid.broker.shard.replica.KeyCheck;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
 import io.braid.image.SchemaTable;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,6 +39,8 @@ final class PartitionProduce extends ResolvedPartition {
     private final int sizeBytes;
     private final OptionalLong expectedEndOffset;
     private final boolean forwarded;
+    private Optional<KeyVersion> expectedVersion = Optional.empty();
+    private long placement;
     private boolean arriving;
     private boolean followsMove;
     private boolean submitted;
@@ -52,6 +59,11 @@ final class PartitionProduce extends ResolvedPartition {
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
         this.expectedEndOffset = AppendCondition.of(sent);
+        try {
+            expectedVersion = KeyCondition.of(sent);
+        } catch (IllegalArgumentException e) {
+            reject(Errors.INVALID_REQUEST, e.getMessage());
+        }
     }
 
     /** Returns the size of the records received, which is positive if they passed validation. */
@@ -61,7 +73,33 @@ final class PartitionProduce extends ResolvedPartition {
 
     void routeTo(TopicImage topic, Uuid id, TopicRules.Settings rules) {
         resolve(topic, id);
-        settings = rules;
+        KeyPlacement keys = topic.keyPlacement();
+        placement = keys.fingerprint();
+        boolean readsKeys = keys.hasHomes() && (rules.keyIndex() || keys.partitionCount() > 1);
+        settings = readsKeys
+                ? rules.with(rules.batch()
+                        .with(new KeyScan.Rules(keys, partition(), rules.keyIndex(), expectedVersion.isPresent())))
+                : rules;
+        if (expectedVersion.isPresent()) {
+            checkVersion(topic, expectedVersion.get());
+        }
+    }
+
+    private void checkVersion(TopicImage topic, KeyVersion expected) {
+        if (expected.topicId().equals(topicId()) && expected.fingerprint() > placement) {
+            reject(KeyCondition.UNDECIDED, "the version " + expected + " is newer than this broker's metadata; retry");
+        } else if (!settings.keyIndex()) {
+            reject(
+                    Errors.INVALID_REQUEST,
+                    "a conditional append by key needs key.index=true on the topic " + topic.name());
+        } else if (!topic.keyPlacement().hasHomes()) {
+            reject(Errors.INVALID_REQUEST, topic.keyPlacement().noHomesMessage(topic.name()));
+        } else if (!expected.topicId().equals(topicId()) || expected.fingerprint() != placement) {
+            reject(
+                    KeyCondition.CONFLICT,
+                    "the version " + expected + " belongs to another topic, partition count or " + KeyPartitioner.CONFIG
+                            + " than " + topic.name() + " has; read the key again");
+        }
     }
 
     /** Marks a partition that is moving to this broker; see {@link SwitchWait}. */
@@ -91,6 +129,7 @@ final class PartitionProduce extends ResolvedPartition {
                 && append.row() < 0
                 && image.topic(topicId())
                         .filter(topic -> image.shardOf(topic, partition()).leader() == brokerId)
+                        .filter(topic -> topic.keyPlacement().fingerprint() == placement)
                         .isPresent();
     }
 
@@ -152,12 +191,14 @@ final class PartitionProduce extends ResolvedPartition {
         if (error != Errors.NONE) {
             return;
         }
-        if (expectedEndOffset.isPresent() && (expectedEndOffset.getAsLong() < 0 || !allAcks)) {
+        if (expectedEndOffset.orElse(0) < 0) {
             reject(
                     Errors.INVALID_REQUEST,
-                    expectedEndOffset.getAsLong() < 0
-                            ? "the expected log end offset " + expectedEndOffset.getAsLong() + " is negative"
-                            : "a conditional append needs acks=all");
+                    "the expected log end offset " + expectedEndOffset.getAsLong() + " is negative");
+            return;
+        }
+        if (!allAcks && (expectedEndOffset.isPresent() || expectedVersion.isPresent())) {
+            reject(Errors.INVALID_REQUEST, "a conditional append needs acks=all");
             return;
         }
         if (checked == null) {
@@ -178,6 +219,10 @@ final class PartitionProduce extends ResolvedPartition {
             return;
         }
         if (BatchHeader.isTransactional(records, records.position())) {
+            if (expectedVersion.isPresent()) {
+                reject(Errors.INVALID_REQUEST, "a conditional append by key cannot be part of a transaction");
+                return;
+            }
             if (transactionalId == null) {
                 reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "a transactional batch needs a transactional id");
                 return;
@@ -196,6 +241,11 @@ final class PartitionProduce extends ResolvedPartition {
         append = newAppend(checked.batch(), minInSyncReplicas, checked.logAppendTimeMs());
         if (expectedEndOffset.isPresent()) {
             append.onlyAt(expectedEndOffset.getAsLong());
+        }
+        append.withKeys(
+                placement, checked.keys() == null ? null : checked.keys().hashes());
+        if (expectedVersion.isPresent()) {
+            append.onlyIf(new KeyCheck(checked.keys().onlyKey(), expectedVersion.get()));
         }
     }
 
@@ -225,6 +275,11 @@ final class PartitionProduce extends ResolvedPartition {
     /** Returns the records that caused the rejection, if it is due to individual records. */
     List<CheckedBatch.BadRecord> badRecords() {
         return badRecords;
+    }
+
+    /** Returns whether the batch was rejected because it has a key of another partition. */
+    boolean isMisplaced() {
+        return checked != null && checked.keys() != null && checked.keys().isMisplaced();
     }
 
     /** Returns the estimated heap usage of {@link #badRecords} in the response. */

@@ -9,6 +9,7 @@ import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.AppendTask;
+import io.braid.broker.shard.KeyedAppend;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.MetadataFence;
@@ -18,6 +19,7 @@ import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.network.RequestContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -62,10 +65,20 @@ public final class ProduceHandler implements ApiHandler {
     /** The largest request that the event loop decompresses itself. */
     private static final int MAX_QUICK_REQUEST_BYTES = 64 << 10;
 
+    /** Each condition on a key costs a task of the reader threads, which all clients share. */
+    private static final int MAX_KEY_CONDITIONS = 16;
+
     private static final long REROUTE_BACKOFF_MS = 5;
+    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** The age of a request at which it no longer follows a move. A switch takes longer only without a controller. */
     private static final long MAX_REROUTE_MS = 10_000;
+
+    /** Creates the lookup that decides a conditional append to a key. */
+    @FunctionalInterface
+    public interface KeyLookups {
+        KeyedAppend.Lookup of(TopicImage topic, int partition, byte[] key);
+    }
 
     private final int brokerId;
     private final Shards shards;
@@ -75,9 +88,11 @@ public final class ProduceHandler implements ApiHandler {
     private final Optional<SchemaValidator> schemas;
     private final Authorizer authorizer;
     private final Executor checkers;
+    private final KeyLookups keys;
     private final TrafficListener traffic;
     private final ResponseBudget responses;
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong nextWarningNs;
 
     /**
      * @param schemas empty to skip schema validation
@@ -91,6 +106,7 @@ public final class ProduceHandler implements ApiHandler {
             Optional<SchemaValidator> schemas,
             Authorizer authorizer,
             Executor checkers,
+            KeyLookups keys,
             TrafficListener traffic,
             ResponseBudget responses) {
         this.responses = responses;
@@ -102,7 +118,9 @@ public final class ProduceHandler implements ApiHandler {
         this.schemas = schemas;
         this.authorizer = authorizer;
         this.checkers = checkers;
+        this.keys = keys;
         this.traffic = traffic;
+        this.nextWarningNs = new AtomicLong(shards.runtime().nowNs());
     }
 
     /** Returns a handler for dead letters, to which neither ACLs nor schemas apply. A rejection would block their queue. */
@@ -115,6 +133,7 @@ public final class ProduceHandler implements ApiHandler {
                 Optional.empty(),
                 Authorizer.ALLOW_ALL,
                 checkers,
+                keys,
                 traffic,
                 responses);
     }
@@ -301,7 +320,7 @@ public final class ProduceHandler implements ApiHandler {
             return shared;
         }
         SchemaCheck check = new SchemaCheck(schemas.get(), now.schemas(), name, shared);
-        return new TopicRules.Settings(shared.batch().with(check), shared.minInSyncReplicas(), shared.validated());
+        return shared.with(shared.batch().with(check));
     }
 
     private void check(RequestContext ctx, List<TopicProduce> topics, boolean allAcks) {
@@ -312,6 +331,9 @@ public final class ProduceHandler implements ApiHandler {
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
                 p.check(allAcks, zstd, transactionalId, announced, nowMs);
+                if (p.isMisplaced()) {
+                    warnOfMisplacedKey(ctx, p);
+                }
                 long bytes = p.badRecordBytes();
                 if (bytes > PartitionProduce.BAD_RECORD_BYTES
                         && !ResponseMemory.attach(ctx, responses).tryCharge(bytes)) {
@@ -321,13 +343,36 @@ public final class ProduceHandler implements ApiHandler {
         }
     }
 
+    /** Logs the reason too, because librdkafka and franz-go report only the error code. */
+    private void warnOfMisplacedKey(RequestContext ctx, PartitionProduce p) {
+        long nowNs = shards.runtime().nowNs();
+        long dueNs = nextWarningNs.get();
+        if (nowNs - dueNs >= 0 && nextWarningNs.compareAndSet(dueNs, nowNs + WARNING_INTERVAL_NS)) {
+            LOG.warn(
+                    "event=misplaced_key_rejected topic={} user={} {} reason=\"{}\"",
+                    image.get().topic(p.topicId()).map(TopicImage::name).orElse(""),
+                    ctx.principal(),
+                    ctx.connection(),
+                    p.message());
+        }
+    }
+
     private void append(RequestContext ctx, ClusterImage validated, List<TopicProduce> topics, boolean allAcks) {
         Map<Integer, List<PartitionAppend>> byShard = new LinkedHashMap<>();
+        List<PartitionProduce> byKey = new ArrayList<>(0);
         Optional<TransactionalWriter> writer = Optional.empty();
         boolean severalWriters = false;
         for (TopicProduce topic : topics) {
             for (PartitionProduce p : topic.partitions()) {
-                if (p.takeForSubmission()) {
+                boolean due = p.takeForSubmission();
+                if (due && p.append().keyCheck() != null && byKey.size() == MAX_KEY_CONDITIONS) {
+                    p.reject(
+                            Errors.INVALID_REQUEST,
+                            "a request may have at most " + MAX_KEY_CONDITIONS
+                                    + " batches with a condition on their key");
+                } else if (due && p.append().keyCheck() != null) {
+                    byKey.add(p);
+                } else if (due) {
                     byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>())
                             .add(p.append());
                 }
@@ -344,12 +389,12 @@ public final class ProduceHandler implements ApiHandler {
                             "the request has transactional batches from more than one producer")));
             byShard.clear();
         }
-        if (byShard.isEmpty()) {
+        if (byShard.isEmpty() && byKey.isEmpty()) {
             respond(ctx, topics);
             return;
         }
         waiting.incrementAndGet();
-        Completion completion = new Completion(ctx, topics, byShard.size());
+        Completion completion = new Completion(ctx, topics, byShard.size() + byKey.size());
         long deadlineMs = shards.runtime().steadyMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
@@ -358,6 +403,14 @@ public final class ProduceHandler implements ApiHandler {
             tasks.put(each.getKey(), new AppendTask(each.getValue(), allAcks, deadlineMs, writer, completion));
         }
         shards.append(tasks);
+        for (PartitionProduce p : byKey) {
+            p.append().fencedBy(MetadataFence.of(validated, p.shardId(), image));
+            TopicImage topic = validated.topic(p.topicId()).orElseThrow();
+            shards.appendToKey(
+                    p.shardId(),
+                    new AppendTask(List.of(p.append()), true, deadlineMs, completion),
+                    keys.of(topic, p.partition(), p.append().keyCheck().key()));
+        }
         completion.onSubmitted();
     }
 
@@ -522,6 +575,12 @@ public final class ProduceHandler implements ApiHandler {
                                 .setBatchIndex(bad.index())
                                 .setBatchIndexErrorMessage(bad.message()));
             }
+        }
+        if (p.append() != null && p.append().keyCheck() != null) {
+            p.append()
+                    .keyCheck()
+                    .versionAfter(p.append())
+                    .ifPresent(version -> KeyCondition.addVersion(reply, version));
         }
         if (ctx.apiVersion() >= FIRST_VERSION_WITH_HINTS && PartitionLeaderHints.isStale(p.error())) {
             PartitionLeaderHints.of(image.get(), topicId, p.partition(), ctx).ifPresent(hint -> {

@@ -27,6 +27,10 @@ final class RecordRules {
         if (invalid.isPresent()) {
             return invalid.get();
         }
+        if (records.keys() != null && records.keys().problem() != null) {
+            return new CheckedBatch(
+                    Errors.INVALID_RECORD, records.keys().problem(), List.of(), null, -1, records.keys());
+        }
         if (!isAllowed(records, rules, nowMs)) {
             return reject(batch, rules, nowMs);
         }
@@ -53,13 +57,13 @@ final class RecordRules {
         int at = batch.position();
         if (rules.logAppendTime()) {
             correctHeader(batch, at, BatchHeader.LOG_APPEND_TIME_FLAG, nowMs);
-            return CheckedBatch.accepted(batch, nowMs);
+            return CheckedBatch.accepted(batch, nowMs, records.keys());
         }
         if (BatchHeader.isLogAppendTime(batch, at)) {
             return CheckedBatch.rejected(Errors.INVALID_TIMESTAMP, "only the broker sets the LogAppendTime attribute");
         }
         correctHeader(batch, at, 0, records.maxTimestamp());
-        return CheckedBatch.accepted(batch, -1);
+        return CheckedBatch.accepted(batch, -1, records.keys());
     }
 
     /**

@@ -29,13 +29,17 @@ final class RecordScan {
     static final long NO_TIMESTAMP = -1;
 
     private final long baseTimestamp;
+    private final KeyScan keys;
     private long maxTimestamp = NO_TIMESTAMP;
     private long minTimestamp = Long.MAX_VALUE;
     private boolean allKeyed = true;
     private boolean offsetsInOrder = true;
 
-    private RecordScan(long baseTimestamp) {
-        this.baseTimestamp = baseTimestamp;
+    private RecordScan(ByteBuffer batch, BatchRules rules) {
+        baseTimestamp = BatchHeader.baseTimestamp(batch, batch.position());
+        keys = rules.keys() == null
+                ? null
+                : new KeyScan(rules.keys(), BatchHeader.count(batch, batch.position()), batch.remaining());
     }
 
     /**
@@ -46,7 +50,7 @@ final class RecordScan {
     static RecordScan of(ByteBuffer batch, BatchRules rules, long nowMs) {
         startSchemaCheck(batch, rules, nowMs);
         int at = batch.position();
-        RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
+        RecordScan scan = new RecordScan(batch, rules);
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         int count = BatchHeader.count(batch, at);
         int from = at + BatchHeader.SIZE;
@@ -78,7 +82,7 @@ final class RecordScan {
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
         ByteBuffer data = batch.duplicate().position(at + BatchHeader.SIZE);
         Optional<RecordScan> scanned = BatchDecompressor.read(codec, data, maxBytes, records -> {
-            RecordScan scan = new RecordScan(BatchHeader.baseTimestamp(batch, at));
+            RecordScan scan = new RecordScan(batch, rules);
             scan.readUncompressed(
                     records, 0, records.limit(), BatchHeader.count(batch, at), rules.maxRecordBytes(), rules.schemas());
             return scan;
@@ -100,6 +104,11 @@ final class RecordScan {
     /** Returns the smallest timestamp, or {@link Long#MAX_VALUE} if no record has one. */
     long minTimestamp() {
         return minTimestamp;
+    }
+
+    /** Returns null unless the rules require reading the keys. */
+    KeyScan keys() {
+        return keys;
     }
 
     boolean allKeyed() {
@@ -186,6 +195,9 @@ final class RecordScan {
         addTimestamp(baseTimestamp + ((timestampDelta >>> 1) ^ -(timestampDelta & 1)));
         offsetsInOrder &= offsetDelta == index << 1;
         allKeyed &= isPresent(key);
+        if (keys != null) {
+            keys.onKey(in, keyAt, (key >> 1) ^ -(key & 1));
+        }
         if (schemas != null) {
             schemas.onRecord(index, in, keyAt, (key >> 1) ^ -(key & 1), in, valueAt, (value >> 1) ^ -(value & 1));
         }
@@ -200,6 +212,10 @@ final class RecordScan {
         int last = in.get(headers) == 0 ? headers + 1 : skipHeaders(in, headers, end, index, schemas);
         if (last != end) {
             throw new InvalidRecordException("the length of record " + index + " does not match its fields");
+        }
+        if (keys != null) {
+            int keyAt = endOfVarint(in, key);
+            keys.onKey(in, keyAt, varint(in, key, keyAt));
         }
         if (schemas != null) {
             int keyAt = endOfVarint(in, key);

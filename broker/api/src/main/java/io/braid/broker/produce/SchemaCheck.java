@@ -7,6 +7,7 @@ import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.schema.WorkBudget;
 import io.braid.image.SchemaTable;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,8 +32,11 @@ public final class SchemaCheck {
     /** The work budget assumes this compression ratio, because the producer controls the real one. */
     private static final long ASSUMED_EXPANSION = 8;
 
+    /** The heap that the tree of the largest JSON payload can need. */
+    private static final long TREE_BYTES = 64 << 20;
+
     private static final Semaphore LARGE_TREES =
-            new Semaphore(Math.max(1, (int) (Runtime.getRuntime().maxMemory() >> 29)), true);
+            new Semaphore((int) (MemoryShare.JSON_PAYLOADS.bytes() / TREE_BYTES), true);
 
     private final SchemaValidator validator;
     private final boolean compacted;

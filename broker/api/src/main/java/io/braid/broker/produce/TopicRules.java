@@ -9,10 +9,14 @@ import java.util.Optional;
 /** Provides each topic's rules for produced batches. Thread-safe; called by every produce, so it must be fast. */
 @FunctionalInterface
 public interface TopicRules {
-    /** The batch rules, the number of in-sync replicas that acks=all requires, and the parts with schema validation. */
-    record Settings(BatchRules batch, int minInSyncReplicas, List<TopicSettings.Schema> validated) {
+    /** The batch rules, the number of in-sync replicas that acks=all requires, the parts with schema validation, and key.index. */
+    record Settings(BatchRules batch, int minInSyncReplicas, List<TopicSettings.Schema> validated, boolean keyIndex) {
         public Settings(BatchRules batch, int minInSyncReplicas) {
-            this(batch, minInSyncReplicas, List.of());
+            this(batch, minInSyncReplicas, List.of(), false);
+        }
+
+        Settings with(BatchRules rules) {
+            return new Settings(rules, minInSyncReplicas, validated, keyIndex);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.quota.QuotaAccounts.Account;
+import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
@@ -138,6 +140,8 @@ final class RequestUsage {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
         } else if (response instanceof ScanFetchResponse scanned) {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(scanned)));
+        } else if (response instanceof ReadKeysResponse found) {
+            waitMs = Math.max(waitMs, fetchWaitMs(bytes(found)));
         } else if (response instanceof ShareFetchResponseData fetched) {
             waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
         }
@@ -174,6 +178,13 @@ final class RequestUsage {
         return response.results().stream()
                 .flatMap(result -> result.shards().stream())
                 .mapToLong(shard -> shard.batches().sizeInBytes())
+                .sum();
+    }
+
+    private static long bytes(ReadKeysResponse response) {
+        return response.results().stream()
+                .flatMap(result -> result.records().stream())
+                .mapToLong(KeyRecord::sizeInBytes)
                 .sum();
     }
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Charges the batches of one response until it is encoded: to the budget of fetches, and to that of responses, because
  * they are on the heap. When either is exhausted, responses become small. Thread-safe.
  */
-final class ScanMemory extends ResponseMemory {
+public final class ScanMemory extends ResponseMemory {
     private static final int SMALL_BYTES = 64 << 10;
 
     private final SharedBudget heap;
@@ -27,7 +27,7 @@ final class ScanMemory extends ResponseMemory {
     private boolean ended;
 
     /** @param unsentBytes the total for all responses of the connection */
-    ScanMemory(ResponseBudget responses, FetchBudget fetches, AtomicLong unsentBytes, RequestContext request) {
+    public ScanMemory(ResponseBudget responses, FetchBudget fetches, AtomicLong unsentBytes, RequestContext request) {
         super(responses, request.principal(), request.isForwarded(), Errors.REQUEST_TIMED_OUT);
         this.heap = responses.heap();
         this.fetches = fetches;
@@ -36,7 +36,7 @@ final class ScanMemory extends ResponseMemory {
     }
 
     /** Returns the bytes that the response may hold; 0 if memory is scarce and the client has not read earlier responses. */
-    synchronized int reserve(int wanted) {
+    public synchronized int reserve(int wanted) {
         if (ended || fetches.excludesConnection()) {
             return 0;
         }
@@ -51,7 +51,7 @@ final class ScanMemory extends ResponseMemory {
     }
 
     /** Replaces the reservation with the actual size. */
-    synchronized void hold(long bytes) {
+    public synchronized void hold(long bytes) {
         if (ended) {
             return;
         }

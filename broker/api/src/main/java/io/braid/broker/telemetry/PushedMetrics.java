@@ -2,9 +2,11 @@ package io.braid.broker.telemetry;
 
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.TelemetryKeys;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.protocol.Principal;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.SharedBudget;
 import java.io.IOException;
 import java.io.Writer;
@@ -59,21 +61,28 @@ public final class PushedMetrics {
      * @param perUser whether one user may use only a share of each budget
      * @param clockMs a monotonic clock
      */
-    public PushedMetrics(ConfigValues config, long heapBytes, boolean perUser, LongSupplier clockMs) {
-        this.clients = budget(config, TelemetryKeys.MAX_CLIENTS, 1, perUser, push -> 1);
-        this.series = budget(config, TelemetryKeys.MAX_SERIES, 1, perUser, push -> push.values()
-                .size());
+    public PushedMetrics(MemoryPlan memory, boolean perUser, LongSupplier clockMs) {
+        ConfigValues config = memory.values();
+        this.clients =
+                budget(config, TelemetryKeys.MAX_CLIENTS, config.get(TelemetryKeys.MAX_CLIENTS), perUser, push -> 1);
+        this.series = budget(
+                config, TelemetryKeys.MAX_SERIES, config.get(TelemetryKeys.MAX_SERIES), perUser, push -> push.values()
+                        .size());
         this.budgets = List.of(
-                clients, series, budget(config, TelemetryKeys.HEAP_PERCENT, heapBytes / 100, perUser, Push::bytes));
+                clients,
+                series,
+                budget(
+                        config,
+                        TelemetryKeys.HEAP_PERCENT,
+                        memory.bytes(MemoryShare.CLIENT_METRICS),
+                        perUser,
+                        Push::bytes));
         this.clockMs = clockMs;
     }
 
     private static Budget budget(
-            ConfigValues config, ConfigKey<Integer> key, long unit, boolean perUser, ToLongFunction<Push> cost) {
-        return new Budget(
-                new SharedBudget(key.name(), unit * config.get(key), perUser),
-                cost,
-                key.name() + "=" + config.get(key));
+            ConfigValues config, ConfigKey<Integer> key, long capacity, boolean perUser, ToLongFunction<Push> cost) {
+        return new Budget(new SharedBudget(key.name(), capacity, perUser), cost, key.name() + "=" + config.get(key));
     }
 
     /**

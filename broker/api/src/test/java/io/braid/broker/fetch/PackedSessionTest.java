@@ -71,10 +71,12 @@ class PackedSessionTest {
     private final FetchSession session = new FetchSession(1, false, Runnable::run);
     private final Map<Integer, Errors> errors = new HashMap<>();
     private boolean hasLiveSession = true;
+    private CompletableFuture<Boolean> confirmed = CompletableFuture.completedFuture(true);
     private final FetchService service = new FetchService(
             this::read,
             new Metadata(),
             () -> hasLiveSession,
+            shardId -> confirmed,
             new TopicNames(),
             new ReplicaSelector(1, false),
             Runnable::run,
@@ -115,6 +117,20 @@ class PackedSessionTest {
         hasLiveSession = true;
         round();
         assertThat(errors).isEqualTo(Map.of(7, Errors.OFFSET_OUT_OF_RANGE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 5, 6})
+    void replacedLeaderWithALiveSessionDoesNotRedirectAClientThatIsAhead(int lastFetchedEpoch) {
+        confirmed = new CompletableFuture<>();
+        session.addOrGet(key(7)).update(10, 1, -1, lastFetchedEpoch);
+        list(7 + SHARDS);
+        assertThat(start()).as("the response before the confirmation").isEmpty();
+
+        confirmed.complete(false);
+
+        assertThat(errors).isEqualTo(Map.of(7, Errors.OFFSET_NOT_AVAILABLE));
+        assertThat(session.addOrGet(key(7)).divergence()).isEmpty();
     }
 
     @Test
@@ -267,6 +283,12 @@ class PackedSessionTest {
 
     /** Returns the partitions in the response to an incremental fetch. */
     private Set<Integer> round() {
+        Set<Integer> reported = start();
+        session.endRound();
+        return reported;
+    }
+
+    private Set<Integer> start() {
         Set<Integer> reported = new HashSet<>();
         FetchParams params = new FetchParams(true, false, false, 0, 1, 0, name -> true, view -> true, "", "", false);
         new FetchRound(
@@ -283,7 +305,6 @@ class PackedSessionTest {
                             p.markSent();
                         }))
                 .start();
-        session.endRound();
         return reported;
     }
 

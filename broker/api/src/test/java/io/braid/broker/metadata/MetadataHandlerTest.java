@@ -117,7 +117,7 @@ class MetadataHandlerTest {
         Placements placements = Placements.of(early).and(new Placement(3, late.poolId(), 0, 1, late.modulus() + 1));
 
         for (short version : ApiKeys.METADATA.allVersions()) {
-            MetadataTopics topics = new MetadataTopics(view, version);
+            MetadataTopics topics = new MetadataTopics(view, version, false);
             for (int count : new int[] {4, 126, 127, 1_000, 1_001, 70_000}) {
                 TopicImage topic = new TopicImage(
                         new Uuid(1, 2),

@@ -77,7 +77,7 @@ class BatchCheckTest {
         assertThat(BatchCheck.checkQuickly(batch, RULES, NOW_MS).orElseThrow().error())
                 .isEqualTo(Errors.NONE);
 
-        BatchRules tinyRecords = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, null);
+        BatchRules tinyRecords = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, null, null);
         assertThat(BatchCheck.checkQuickly(batch, tinyRecords, NOW_MS)).isEmpty();
         assertThat(BatchCheck.check(batch, tinyRecords, NOW_MS).message()).contains("max.decompressed.message.bytes=3");
         assertThat(BatchCheck.checkQuickly(batch, uncompressed(1 << 20), NOW_MS))

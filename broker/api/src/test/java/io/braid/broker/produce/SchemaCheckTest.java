@@ -82,7 +82,7 @@ class SchemaCheckTest {
                 new SchemaValidator(new ParsedSchemas()::get, CompletableFuture::new, () -> nowMs, () -> rejections++);
         var rules = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
         var parts = List.of(new TopicSettings.Schema(RecordPart.VALUE, Optional.empty(), SchemaValidation.PAYLOAD));
-        var schemas = new SchemaCheck(validator, table, "t", new TopicRules.Settings(rules, 1, parts));
+        var schemas = new SchemaCheck(validator, table, "t", new TopicRules.Settings(rules, 1, parts, false));
         var topic = new TopicImage(
                 new Uuid(1, 2), "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
         var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value.getBytes(UTF_8)));

@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,6 +67,9 @@ public final class BrokerConfigs {
      * unknown keys are accepted, because tools that configure plugins rely on that.
      */
     public Optional<ConfigProblem> checkAlter(String name, String value) {
+        if (name.equals(KeyPartitioner.CONFIG)) {
+            return Optional.of(new ConfigProblem(name, value, TopicKeys.PARTITIONER_PER_TOPIC));
+        }
         Optional<ConfigKey<?>> key = NodeKeys.TABLE.find(name);
         if (key.isPresent() && !isDynamic(key.get())) {
             return Optional.of(new ConfigProblem(

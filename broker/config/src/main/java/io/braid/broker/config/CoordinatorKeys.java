@@ -6,6 +6,7 @@ import static io.braid.broker.config.ConfigType.listOf;
 import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 
 /** The node keys for the group coordinator. They have Kafka's names and defaults. */
@@ -123,7 +124,7 @@ public final class CoordinatorKeys {
     public static final ConfigKey<Integer> STATE_MAX_HEAP_PERCENT = key(
             "coordinator.state.max.heap.percent",
             integer(1, 90),
-            "25",
+            MemoryShare.COORDINATORS.defaultPercent(),
             "% of the heap",
             "The memory limit for the groups, committed offsets and transactional ids that this broker"
                     + " coordinates. Offsets on disk count with about one bit each. Above the limit, requests that add"
@@ -132,7 +133,7 @@ public final class CoordinatorKeys {
     public static final ConfigKey<Integer> LOAD_MAX_HEAP_PERCENT = key(
             "coordinator.load.max.heap.percent",
             integer(1, 90),
-            "60",
+            MemoryShare.STORED_COORDINATORS.defaultPercent(),
             "% of the heap",
             "The memory limit for loading stored coordinator state after a restart or failover. The"
                     + " effective limit is never below coordinator.state.max.heap.percent. A coordinator partition"

@@ -5,13 +5,11 @@ import static io.braid.broker.config.ConfigType.integer;
 
 import io.braid.controller.MetadataBudget;
 import io.braid.controller.SchemaQuota;
+import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 
 /** The keys that limit the memory of client requests, responses, and the state that clients create. */
 public final class MemoryKeys {
-    /** The default of {@link #SCHEMA_BYTES}. */
-    public static final int SCHEMA_HEAP_PERCENT = 5;
-
     static final String PRODUCERS_ON_DISK =
             "The state of producers is on disk; state.cache.heap.percent sets the size of its cache.";
     private static final long MIN_CACHE_BYTES = 16 << 10;
@@ -25,21 +23,21 @@ public final class MemoryKeys {
     public static final ConfigKey<Integer> REQUEST_HEAP_PERCENT = key(
             "request.heap.percent",
             integer(1, 100),
-            "10",
+            MemoryShare.DECODED_REQUESTS.defaultPercent(),
             "% of the heap",
             "The memory limit for decoded requests whose responses have not been sent. Further requests"
                     + " wait. If a single request exceeds the limit, its connection is closed.");
     public static final ConfigKey<Integer> RESPONSE_HEAP_PERCENT = key(
             "response.heap.percent",
             integer(1, 100),
-            "10",
+            MemoryShare.LISTING_RESPONSES.defaultPercent(),
             "% of the heap",
             "The memory limit for list and describe responses that are not yet encoded. A response that"
                     + " exceeds the limit by itself is replaced with a POLICY_VIOLATION error.");
     public static final ConfigKey<Integer> RESPONSE_BUFFER_PERCENT = key(
             "response.buffer.percent",
             integer(1, 100),
-            "20",
+            MemoryShare.UNSENT_RESPONSES.defaultPercent(),
             "% of direct memory",
             "The memory limit for encoded responses that clients have not read yet. Further responses"
                     + " wait. A response that exceeds the limit by itself is replaced with a POLICY_VIOLATION"
@@ -47,14 +45,14 @@ public final class MemoryKeys {
     public static final ConfigKey<Integer> FETCH_SESSION_HEAP_PERCENT = key(
             "fetch.session.heap.percent",
             integer(1, 100),
-            "35",
+            MemoryShare.FETCH_SESSIONS.defaultPercent(),
             "% of the heap",
             "The memory limit for incremental fetch sessions, which use 48 to 256 bytes per idle partition."
                     + " Above the limit, clients fetch without a session.");
     public static final ConfigKey<Integer> METADATA_HEAP_PERCENT = key(
             MetadataBudget.SETTING,
             integer(1, 100),
-            "45",
+            MemoryShare.METADATA.defaultPercent(),
             "% of the heap",
             "The memory limit for topics (50 bytes each plus the name, or 1/64 of that on disk), configs, users, quotas and ACLs. Above"
                     + " the limit, the active controller rejects new ones. Every node holds all metadata, so choose"
@@ -65,7 +63,8 @@ public final class MemoryKeys {
             "0",
             "bytes",
             "The memory limit for the schema registry, in which a schema uses its text plus about 1.4 KB. 0 selects "
-                    + SCHEMA_HEAP_PERCENT + "% of the heap. Schemas also count toward " + MetadataBudget.SETTING + ".");
+                    + MemoryShare.SCHEMAS_PERCENT + "% of the heap. Schemas also count toward " + MetadataBudget.SETTING
+                    + ".");
     public static final ConfigKey<Integer> TOPIC_FLUSH_COUNT = key(
             "metadata.topics.flush.count",
             integer(1, 10_000_000),
@@ -83,7 +82,7 @@ public final class MemoryKeys {
     public static final ConfigKey<Integer> STATE_CACHE_HEAP_PERCENT = key(
             "state.cache.heap.percent",
             integer(1, 100),
-            "25",
+            MemoryShare.STATE_CACHE.defaultPercent(),
             "% of the heap",
             "The memory for the state of partitions and producers, which is stored on disk. It holds cached rows and"
                     + " unflushed changes, and does not limit the number of partitions or producers. Partitions with"
@@ -107,26 +106,13 @@ public final class MemoryKeys {
             "% of the heap",
             "The combined memory limit for metadata, coordinator state, fetch sessions and the state cache. Each"
                     + " individual limit shrinks to the memory that the others leave free, but not below a tenth of"
-                    + " its configured value. The cache shrinks first. Unless you set this key, the limit is also at most 64% of the heap minus 24 MiB, so that all shares fit into the heap.");
+                    + " its configured value. The cache shrinks first. Unless you set this key, the limit is also at most 56% of the heap minus 24 MiB, which leaves a margin for garbage collection.");
 
     private MemoryKeys() {}
 
-    /** Returns the configured size of the state cache, in bytes, for a heap of the given size. */
-    public static long stateCacheBytes(ConfigValues values, long heapBytes) {
-        long bytes = values.get(STATE_CACHE_BYTES);
-        return bytes > 0 ? bytes : heapBytes / 100 * values.get(STATE_CACHE_HEAP_PERCENT);
-    }
-
-    /** Returns the size of the topic cache, in bytes, for a heap of the given size. */
-    public static long topicCacheBytes(ConfigValues values, long heapBytes) {
-        long bytes = values.get(TOPIC_CACHE_BYTES);
-        return Math.min(bytes > 0 ? bytes : heapBytes / 10, heapBytes / 100 * values.get(METADATA_HEAP_PERCENT) / 2);
-    }
-
     /** Returns the limit for an owner's changes to the schema registry. The owner "" may use the entire limit. */
     public static SchemaQuota schemaQuota(ConfigValues values, String owner) {
-        long bytes = values.get(SCHEMA_BYTES);
-        return new SchemaQuota(owner, bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 100 * SCHEMA_HEAP_PERCENT);
+        return new SchemaQuota(owner, MemoryPlan.of(values).bytes(MemoryShare.SCHEMAS));
     }
 
     static List<ConfigKey<?>> all() {

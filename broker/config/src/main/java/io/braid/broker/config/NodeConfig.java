@@ -2,6 +2,8 @@ package io.braid.broker.config;
 
 import io.braid.log.config.FlushMode;
 import io.braid.log.config.RewriteConfig;
+import io.braid.protocol.memory.MemoryShare;
+import io.braid.protocol.memory.Parallelism;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
@@ -116,7 +118,6 @@ public record NodeConfig(
             int sendBufferBytes,
             int receiveBufferBytes,
             int backlog,
-            long maxQueuedRequestBytes,
             long maxConnectionResponseBytes) {}
 
     /** The settings for produce, fetch and describe requests. */
@@ -124,7 +125,6 @@ public record NodeConfig(
             int shardThreads,
             int readerThreads,
             int fetchMaxBytes,
-            long fetchInflightMaxBytes,
             int maxFetchSessions,
             int maxDescribedPartitions,
             boolean rackAwareFetch) {}
@@ -283,7 +283,7 @@ public record NodeConfig(
                 v.get(NodeKeys.LOG_MIN_FREE_BYTES),
                 v.get(NodeKeys.RECOVERY_THREADS),
                 v.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS),
-                MemoryKeys.stateCacheBytes(v, Runtime.getRuntime().maxMemory()),
+                MemoryPlan.of(v).bytes(MemoryShare.STATE_CACHE),
                 v.get(NodeKeys.RETENTION_CHECK_INTERVAL_MS),
                 new RewriteConfig(
                         v.get(RewriteKeys.THREADS),
@@ -306,15 +306,13 @@ public record NodeConfig(
 
     private static Network network(ConfigValues v) {
         int threads = v.get(NodeKeys.NUM_NETWORK_THREADS);
-        long queuedMaxRequestBytes = v.get(NodeKeys.QUEUED_MAX_REQUEST_BYTES);
         return new Network(
-                threads > 0 ? threads : Runtime.getRuntime().availableProcessors(),
+                threads > 0 ? threads : Parallelism.ofProcess().threads(),
                 v.get(NodeKeys.CONNECTIONS_MAX_IDLE_MS),
                 v.get(NodeKeys.SOCKET_REQUEST_MAX_BYTES),
                 v.get(NodeKeys.SOCKET_SEND_BUFFER_BYTES),
                 v.get(NodeKeys.SOCKET_RECEIVE_BUFFER_BYTES),
                 v.get(NodeKeys.SOCKET_LISTEN_BACKLOG),
-                queuedMaxRequestBytes < 0 ? Long.MAX_VALUE : queuedMaxRequestBytes,
                 v.get(NodeKeys.CONNECTION_MAX_RESPONSE_BYTES));
     }
 
@@ -323,7 +321,6 @@ public record NodeConfig(
                 v.get(NodeKeys.SHARD_THREADS),
                 v.get(NodeKeys.IO_THREADS),
                 v.get(NodeKeys.FETCH_MAX_BYTES),
-                v.get(NodeKeys.FETCH_INFLIGHT_MAX_BYTES),
                 v.get(NodeKeys.MAX_FETCH_SESSIONS),
                 v.get(NodeKeys.MAX_REQUEST_PARTITIONS),
                 !v.get(NodeKeys.REPLICA_SELECTOR_CLASS).equals(NodeKeys.LEADER_SELECTOR));

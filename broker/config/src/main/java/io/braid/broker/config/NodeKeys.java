@@ -10,6 +10,7 @@ import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.text;
 
 import io.braid.log.config.FlushMode;
+import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -114,7 +115,7 @@ public final class NodeKeys {
     public static final ConfigKey<Integer> HTTP_MEMORY_PERCENT = key(
             "http.memory.percent",
             integer(1, 50),
-            "10",
+            MemoryShare.HTTP_BODIES.defaultPercent(),
             "% of the heap",
             "The memory limit for HTTP request bodies and unsent responses. The effective limit is at"
                     + " least 32 MiB. One authenticated user may use half of it.");
@@ -188,7 +189,7 @@ public final class NodeKeys {
                     "2",
                     "threads",
                     "The number of shards per log directory that are recovered concurrently. If it is not set, the"
-                            + " broker uses one thread per processor instead. Dynamic updates are accepted but have no effect.")
+                            + " broker uses one thread per core instead, but at most one per 60 MiB of direct memory. Dynamic updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
@@ -212,7 +213,7 @@ public final class NodeKeys {
                     integer(0, 256),
                     "0",
                     "threads",
-                    "The number of event loops for the client listeners. The value 0 means one per core. Dynamic"
+                    "The number of event loops for the client listeners. The value 0 means one per core, but at most one per 60 MiB of direct memory. Dynamic"
                             + " updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS = key(
@@ -220,7 +221,8 @@ public final class NodeKeys {
                     integer(1, Integer.MAX_VALUE),
                     "100000",
                     "connections",
-                    "The maximum number of client connections to this node. Further connections are closed immediately.")
+                    "The maximum number of client connections to this node. Further connections are closed immediately."
+                            + " The node lowers the limit if its file descriptors do not suffice, and logs event=max_connections_lowered.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = key(
                     "max.connections.per.ip",
@@ -245,7 +247,7 @@ public final class NodeKeys {
                     "0",
                     "connections",
                     "The maximum number of client connections for one authenticated user. Further connections are"
-                            + " closed after authentication. The value 0 means 90% of max.connections. The limit does not"
+                            + " closed after authentication. The value 0 means 90% of the node's limit. The limit does not"
                             + " apply to ANONYMOUS.")
             .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
@@ -292,7 +294,7 @@ public final class NodeKeys {
             "bytes",
             "The maximum total size of the requests in memory, across all connections. Above the limit,"
                     + " the node stops reading from connections until some requests complete. The limit is capped"
-                    + " at a quarter of the direct memory, which by default is as large as the heap.");
+                    + " at an eighth of the direct memory, or at a quarter if you set this key.");
     public static final ConfigKey<Long> CONNECTION_MAX_RESPONSE_BYTES = key(
             "connection.max.response.bytes",
             longInteger(64 << 10, Long.MAX_VALUE),

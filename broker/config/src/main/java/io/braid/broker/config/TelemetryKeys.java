@@ -3,6 +3,7 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.integer;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 
 /** The keys that limit the metrics that clients push (KIP-714). */
@@ -34,7 +35,7 @@ public final class TelemetryKeys {
     public static final ConfigKey<Integer> HEAP_PERCENT = key(
             "telemetry.heap.percent",
             integer(1, 10),
-            "1",
+            MemoryShare.CLIENT_METRICS.defaultPercent(),
             "% of the heap",
             "The memory limit for the series of all clients, which use about 350 bytes each. The broker rejects a"
                     + " push that would exceed it. A scrape briefly needs several times as much.");

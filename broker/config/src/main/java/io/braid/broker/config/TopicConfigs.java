@@ -3,6 +3,7 @@ package io.braid.broker.config;
 import io.braid.broker.config.ConfigEntry.Synonym;
 import io.braid.image.PrefixRules;
 import io.braid.log.compact.TopicCompaction;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,24 @@ public final class TopicConfigs {
      */
     public List<ConfigProblem> check(Map<String, String> own, Map<String, String> overrides, DynamicConfigs dynamic) {
         List<ConfigProblem> problems = TopicKeys.TABLE.check(own);
-        return problems.isEmpty() ? checkTogether(overrides, dynamic).stream().toList() : problems;
+        return problems.isEmpty()
+                ? checkKeyIndex(own, false).or(() -> checkTogether(overrides, dynamic)).stream()
+                        .toList()
+                : problems;
+    }
+
+    /** Rejects an index for a view or an internal topic, given the topic's own, individually valid settings. */
+    public static Optional<ConfigProblem> checkKeyIndex(Map<String, String> own, boolean internal) {
+        String value = own.get(TopicKeys.KEY_INDEX.name());
+        boolean view = own.containsKey(TopicKeys.VIEW_OF.name());
+        return value != null && (view || internal) && TopicKeys.KEY_INDEX.type().parse(value)
+                ? Optional.of(new ConfigProblem(
+                        TopicKeys.KEY_INDEX.name(),
+                        value,
+                        view
+                                ? "cannot be set for a view, which stores no records; set it for the view's topics"
+                                : "cannot be set for an internal topic"))
+                : Optional.empty();
     }
 
     /** Validates the constraints between individually valid settings and returns the problem, if any. */
@@ -46,6 +64,12 @@ public final class TopicConfigs {
                     TopicKeys.VIEW_RECORDS.name(),
                     records,
                     "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
+        }
+        String partitioner = overrides.get(KeyPartitioner.CONFIG);
+        if (KeyPartitioner.named(partitioner) != KeyPartitioner.NONE
+                && overrides.containsKey(TopicKeys.VIEW_OF.name())) {
+            return Optional.of(new ConfigProblem(
+                    KeyPartitioner.CONFIG, partitioner, "cannot be set for a view, which stores no records"));
         }
         return compactionLag(
                         TopicKeys.MIN_COMPACTION_LAG_MS,
@@ -83,6 +107,9 @@ public final class TopicConfigs {
 
     /** Validates one setting of a rule and returns the problem, if any. */
     public Optional<ConfigProblem> checkRule(String name, String value) {
+        if (name.equals(KeyPartitioner.CONFIG)) {
+            return Optional.of(new ConfigProblem(name, value, TopicKeys.PARTITIONER_PER_TOPIC));
+        }
         return TopicKeys.VIEW_KEYS.stream().anyMatch(key -> key.name().equals(name))
                 ? Optional.of(new ConfigProblem(name, value, "applies only to views and cannot be set in a rule"))
                 : RuleKeys.TABLE.check(name, value);
@@ -160,6 +187,7 @@ public final class TopicConfigs {
                 tiered,
                 tiered ? LocalRetention.TIME.limit(value) : -1,
                 tiered ? LocalRetention.SIZE.limit(value) : -1,
+                effective(TopicKeys.KEY_INDEX, overrides, dynamic) && !overrides.containsKey(TopicKeys.VIEW_OF.name()),
                 schema(RecordPart.KEY, overrides, dynamic),
                 schema(RecordPart.VALUE, overrides, dynamic));
     }

@@ -10,6 +10,7 @@ import static io.braid.broker.config.ConfigType.setOf;
 
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -157,12 +158,34 @@ public final class TopicKeys {
             "",
             "Whether share groups may write undeliverable records to the topic.");
 
+    public static final ConfigKey<Boolean> KEY_INDEX = key(
+            "key.index",
+            bool(),
+            "false",
+            "",
+            "Whether each replica keeps an index from record keys to offsets, so that clients can read by key."
+                    + " Existing records are indexed in the background. Views and internal topics have no index.");
+
+    public static final ConfigKey<KeyPartitioner> KEY_PARTITIONER = key(
+            KeyPartitioner.CONFIG,
+            oneOf(KeyPartitioner.class),
+            KeyPartitioner.NONE.value(),
+            "",
+            "The function that assigns each key to one partition. The broker rejects a record in any other partition."
+                    + " The Java client and franz-go use `murmur2`, librdkafka `crc32`, and Sarama `fnv1a`."
+                    + " While it is set, you cannot add partitions. It cannot be set in a rule.");
+
+    static final String PARTITIONER_PER_TOPIC = "cannot be set in a rule or for a broker, because each topic tracks"
+            + " whether it has older records; set it for each topic";
+
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
     static final Set<ConfigKey<?>> VIEW_KEYS = Set.of(VIEW_OF, VIEW_RECORDS);
 
     /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
     static final Set<ConfigKey<?>> LISTED_IF_SET = Set.of(
             RETENTION_PAUSED,
+            KEY_INDEX,
+            KEY_PARTITIONER,
             RecordPart.KEY.subjectKey(),
             RecordPart.KEY.validationKey(),
             RecordPart.VALUE.subjectKey(),
@@ -172,6 +195,8 @@ public final class TopicKeys {
     public static final Set<String> UNKNOWN_TO_KAFKA = Set.of(
             VIEW_OF.name(),
             VIEW_RECORDS.name(),
+            KEY_INDEX.name(),
+            KEY_PARTITIONER.name(),
             RecordPart.KEY.subjectKey().name(),
             RecordPart.KEY.validationKey().name(),
             RecordPart.VALUE.subjectKey().name(),
@@ -210,6 +235,7 @@ public final class TopicKeys {
                     RecordPart.KEY.validationKey(),
                     RecordPart.VALUE.subjectKey(),
                     RecordPart.VALUE.validationKey())
+            .section("Reads by key", "These keys are listed only where they are set.", KEY_INDEX, KEY_PARTITIONER)
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
             .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)

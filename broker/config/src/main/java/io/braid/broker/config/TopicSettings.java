@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param tiered whether remote.storage.enable is true
  * @param localRetentionMs the time limit for the local copy of archived records, or -1 for none or if not tiered
  * @param localRetentionBytes the size limit per partition for that copy, or -1 for none or if not tiered
+ * @param keyIndex whether the topic has a key index, which is false for a view even if a rule sets key.index
  */
 public record TopicSettings(
         boolean compact,
@@ -39,6 +40,7 @@ public record TopicSettings(
         boolean tiered,
         long localRetentionMs,
         long localRetentionBytes,
+        boolean keyIndex,
         Schema keySchema,
         Schema valueSchema) {
 

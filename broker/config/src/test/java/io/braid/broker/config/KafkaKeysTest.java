@@ -3,6 +3,7 @@ package io.braid.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -224,7 +225,7 @@ class KafkaKeysTest {
                         (long) config.log().segmentBytes(),
                         config.log().flushIntervalMs(),
                         (long) config.replication().fetchMaxBytes(),
-                        config.network().maxQueuedRequestBytes()))
+                        MemoryPlan.of(config.values()).requestedBytes(MemoryShare.CLIENT_REQUESTS)))
                 .containsExactly(1L << 30, 3_600_000L, 64L << 20, Long.MAX_VALUE);
     }
 

@@ -26,6 +26,18 @@ class TopicConfigsTest {
     }
 
     @Test
+    void internalTopicsRejectAKeyIndex() {
+        assertThat(TopicConfigs.checkKeyIndex(Map.of("key.index", "true"), true)
+                        .orElseThrow()
+                        .message())
+                .contains("key.index", "internal topic");
+        assertThat(TopicConfigs.checkKeyIndex(Map.of("key.index", "false"), true))
+                .isEmpty();
+        assertThat(TopicConfigs.checkKeyIndex(Map.of("key.index", "true"), false))
+                .isEmpty();
+    }
+
+    @Test
     void everyKafkaTopicKeyIsKnown() throws IllegalAccessException {
         TreeSet<String> missing = new TreeSet<>();
         for (var field : TopicConfig.class.getFields()) {

@@ -1,8 +1,9 @@
 package io.braid.broker.coordinator;
 
 import io.braid.broker.config.AccessKeys;
-import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.CoordinatorKeys;
+import io.braid.broker.config.MemoryPlan;
+import io.braid.protocol.memory.MemoryShare;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,11 +86,11 @@ public final class CoordinatorMemory {
     }
 
     /** Creates the budget of a node from its settings. */
-    public static CoordinatorMemory of(ConfigValues values, long heapBytes) {
+    public static CoordinatorMemory of(MemoryPlan plan) {
         return new CoordinatorMemory(
-                heapBytes / 100 * values.get(CoordinatorKeys.STATE_MAX_HEAP_PERCENT),
-                heapBytes / 100 * values.get(CoordinatorKeys.LOAD_MAX_HEAP_PERCENT),
-                !values.get(AccessKeys.AUTHORIZER).isEmpty());
+                plan.bytes(MemoryShare.COORDINATORS),
+                plan.bytes(MemoryShare.STORED_COORDINATORS),
+                !plan.values().get(AccessKeys.AUTHORIZER).isEmpty());
     }
 
     /** Creates a budget that rejects nothing. */

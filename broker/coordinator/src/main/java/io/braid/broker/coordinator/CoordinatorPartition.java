@@ -340,14 +340,17 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             wakeMs = quietUntilMs;
             return;
         }
-        guarded(() -> process(core.tick(image.get(), nowMs), nowMs));
+        guarded(() -> {
+            writer.checkpointIfIdle(nowMs);
+            process(core.tick(image.get(), nowMs), nowMs);
+        });
     }
 
     private void process(Decision<R, Q> decision, long nowMs) {
         writer.write(decision, nowMs);
         decision.computations().forEach(this::compute);
         smallState = account.bytes() <= SMALL_STATE_BYTES;
-        wakeMs = Math.max(core.nextDeadlineMs(), quietUntilMs);
+        wakeMs = Math.max(Math.min(core.nextDeadlineMs(), writer.idleMs()), quietUntilMs);
     }
 
     private void compute(Computation<Q> computation) {

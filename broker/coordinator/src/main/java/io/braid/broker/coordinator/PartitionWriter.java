@@ -18,6 +18,12 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     /** The log is rewritten once the state has shrunk by this much, so that loading need not replay deleted state. */
     private static final long SHRUNK_BYTES = 1 << 20;
 
+    /** A partition without new records for this long writes a checkpoint early, so that a restart replays few records. */
+    static final long IDLE_MS = 5_000;
+
+    /** An idle partition needs only this fraction of the usual new records for a checkpoint. */
+    private static final int IDLE_SHARE = 8;
+
     /** The partition for which the records are written. */
     interface Host<Q> {
         /** Runs a step, and reloads the partition if it throws. */
@@ -61,6 +67,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     private LogPosition committed;
     // The offset from which the next load would replay the log.
     private long checkpointOffset;
+    private long idleMs = DeadlineHeap.NEVER;
     private boolean flushScheduled;
     private boolean closed;
 
@@ -86,6 +93,10 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     /** Adds a decision's records to the next batch and holds its responses until that batch is committed. */
     void write(Decision<R, Q> decision, long nowMs) {
         decision.records().forEach(record -> batches.add(record, nowMs));
+        if (!decision.records().isEmpty()) {
+            boolean worthwhile = IDLE_SHARE * (newRecords() + decision.records().size()) >= core.checkpointInterval();
+            idleMs = worthwhile ? nowMs + IDLE_MS : DeadlineHeap.NEVER;
+        }
         if (!batches.isEmpty()) {
             unflushedResponses.addAll(decision.responses());
             scheduleFlush(nowMs);
@@ -190,10 +201,31 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
      * it deletes earlier batches, and must be repeated if a load finds records in an older layout.
      */
     void checkpointIfDue() {
+        checkpointIfDue(newRecords());
+    }
+
+    /** Returns the time at which the partition needs a call of {@link #checkpointIfIdle}. */
+    long idleMs() {
+        return idleMs;
+    }
+
+    void checkpointIfIdle(long nowMs) {
+        if (nowMs >= idleMs) {
+            idleMs = DeadlineHeap.NEVER;
+            checkpointIfDue(IDLE_SHARE * newRecords());
+        }
+    }
+
+    /** Returns the number of committed records that the next load would replay. */
+    private long newRecords() {
+        return committed == null ? 0 : committed.nextOffset() - checkpointOffset;
+    }
+
+    private void checkpointIfDue(long newRecords) {
         if (closed || committed == null || !batches.isEmpty() || snapshotter.isBusy()) {
             return;
         }
-        core.checkpoint(committed.nextOffset() - checkpointOffset, host.image()).ifPresent(checkpoint -> {
+        core.checkpoint(newRecords, host.image()).ifPresent(checkpoint -> {
             if (inFlight.isEmpty()) {
                 writeCheckpoint(checkpoint);
             } else {

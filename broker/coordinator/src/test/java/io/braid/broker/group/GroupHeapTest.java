@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
@@ -40,8 +41,13 @@ class GroupHeapTest {
         long member = (fives - ones) / (4L * GROUPS);
         long group = ones / GROUPS - member;
         System.out.printf(
+                Locale.ROOT,
                 "heap of %,d groups of 5, %s protocol: %,d bytes; %,d per group and %,d per member%n",
-                GROUPS, protocol, fives, group, member);
+                GROUPS,
+                protocol,
+                fives,
+                group,
+                member);
         assertThat(group).isLessThan(GROUP_LIMIT_BYTES);
         assertThat(member).isLessThan(MEMBER_LIMIT_BYTES);
     }
@@ -111,7 +117,7 @@ class GroupHeapTest {
             for (int i = 0; i < members; i++) {
                 ConsumerGroupHeartbeatRequestData request = new ConsumerGroupHeartbeatRequestData()
                         .setGroupId(group)
-                        .setMemberId(String.format("member-%015d", i))
+                        .setMemberId(String.format(Locale.ROOT, "member-%015d", i))
                         .setMemberEpoch(epochs[i])
                         .setRebalanceTimeoutMs(epochs[i] == 0 ? CoreDriver.REBALANCE_MS : -1)
                         .setSubscribedTopicNames(epochs[i] == 0 ? List.of("t") : null)

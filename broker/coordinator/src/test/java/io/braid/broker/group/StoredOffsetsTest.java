@@ -268,6 +268,21 @@ class StoredOffsetsTest {
         assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE - 10, 2L, 10));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void idlePartitionWritesACheckpointAfterABurstButNotAfterATrickle(boolean burst) {
+        OffsetsPartition partition = filled(LIMITS);
+        int commits = burst ? (int) partition.core.checkpointInterval() / 2 : 10;
+        partition.call(commit("g", 0, commits, 2));
+        partition.advance(5_000);
+        partition.settle();
+
+        partition.restart();
+
+        assertThat(partition.replayed).isEqualTo(burst ? 0 : commits);
+        assertThat(offsets(partition)).isEqualTo(Map.of(1L, WIDE - commits, 2L, commits));
+    }
+
     @Test
     void noCheckpointIsWrittenBeforeTheUpgradeAndTheReplayStaysWithinTheBudget() {
         world = new CoreDriver(CONFIG, (short) (MetadataVersion.STATE_ON_DISK - 1));

@@ -9,6 +9,7 @@ import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.controller.MetadataVersion;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -140,6 +141,8 @@ public final class Gateway implements RequestHandler, AutoCloseable {
             (forwardsScans() ? versions : olderVersions).handle(request);
         } else if (ScanRouting.serves(request.apiKey())) {
             forward(request, forwardsScans() ? ScanRouting.broker(map(), request.body()) : brokerId);
+        } else if (request.body() instanceof ReadKeysRequest read && Routes.target(map(), read) == brokerId) {
+            localHandler.handle(request); // needs no order, and so no state for the client
         } else if (request.apiKey() == ApiKeys.FETCH.id) {
             client(request.connection()).fetch(request);
         } else if (GatewayShares.serves(request.apiKey())) {

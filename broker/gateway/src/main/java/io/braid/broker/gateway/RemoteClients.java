@@ -11,6 +11,7 @@ import io.braid.broker.peer.ClientResponse.Outcome;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
 import io.braid.protocol.network.ReplySink;
@@ -121,9 +122,10 @@ public final class RemoteClients implements RequestHandler {
 
     private void accept(InboundLink link, RequestContext context, ClientRequest request) {
         int bytes = context.sizeBytes();
-        // Fetches, scans and share acknowledgements are not ordered relative to other requests.
+        // Fetches, scans, reads by key and share acknowledgements are not ordered relative to other requests.
         boolean reads = request.key() == ApiKeys.FETCH.id
                 || request.key() == ScanApis.SCAN_FETCH
+                || request.key() == KeyApis.READ_KEYS
                 || GatewayShares.serves(request.key());
         if ((!reads && link.mustReject(request)) || !inFlight.tryHold(bytes)) {
             context.reply(reads ? ClientResponse.without(Outcome.BUSY, "") : link.reject(request));

@@ -9,6 +9,8 @@ import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.controller.MetadataVersion;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.PageApis;
@@ -120,7 +122,17 @@ final class Routes {
                         (map, request) ->
                                 ((DescribeHealthRequest) request).broker().orElse(map.self()),
                         failure));
+        routings.put(
+                KeyApis.READ_KEYS,
+                new BrokerRouting((map, request) -> target(map, (ReadKeysRequest) request), failure));
         ApiDescriptors.all().forEach(this::verify);
+    }
+
+    /** Returns the broker for a read by key. Below the level of key indexes, other brokers may not know the request. */
+    static int target(ClusterMap map, ReadKeysRequest request) {
+        return request.broker() < 0 || map.image().metadataVersion() < MetadataVersion.KEY_INDEX
+                ? map.self()
+                : request.broker();
     }
 
     private void verify(ApiDescriptor api) {

@@ -11,6 +11,7 @@ import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
@@ -62,7 +63,8 @@ class PageMergerTest {
         List<GroupsPageResponse> responses = IntStream.range(0, 3)
                 .mapToObj(broker -> new GroupsPageResponse(
                         IntStream.range(0, PageMerger.MAX_PAGE_SIZE / 2)
-                                .mapToObj(i -> new Group(String.format("%05d.%d", i, broker), "classic", "Empty", ""))
+                                .mapToObj(i -> new Group(
+                                        String.format(Locale.ROOT, "%05d.%d", i, broker), "classic", "Empty", ""))
                                 .toList(),
                         ""))
                 .toList();

@@ -4,6 +4,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.network.HandshakeTurn;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.TlsTurns;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,13 +12,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -25,12 +27,12 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -67,7 +69,19 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     /** Messages decoded from the rest of the current input slice after the {@link ReadGate} was paused. */
     private final ArrayDeque<HttpObject> decoded = new ArrayDeque<>();
 
-    private Future<?> deadline;
+    /** Work that the service requested during {@link #advance}, which runs it without waiting for another turn of the loop. */
+    private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+
+    private boolean advancing;
+
+    /** Whether a request has ended in this turn of the loop. Pipelined requests must not monopolize the loop. */
+    private boolean hadTurn;
+
+    private ScheduledFuture<?> deadline;
+
+    /** The time that the connection has left when {@link #deadline} fires. */
+    private long extensionNs;
+
     private Current current; // null between requests
     /** Set when the connection accepts no further request; all input is then discarded. */
     private boolean closing;
@@ -104,7 +118,11 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
                 (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
         security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, rejection)));
         pipeline.addLast(
-                new WrongProtocolDetector(rejection), connection.gate, new HttpServerCodec(DECODING), connection);
+                new WrongProtocolDetector(rejection),
+                connection.gate,
+                new HttpResponseEncoder(),
+                new HttpRequestDecoder(DECODING),
+                connection);
     }
 
     @Override
@@ -133,12 +151,33 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        hadTurn = false;
+    }
+
+    /** Sets the timeout. A later timeout only extends the running timer, so most requests schedule nothing. */
     private void closeAfter(Duration time) {
-        if (deadline != null) {
-            deadline.cancel(false);
+        boolean running = deadline != null && !deadline.isDone();
+        extensionNs = running ? time.toNanos() - deadline.getDelay(TimeUnit.NANOSECONDS) : -1;
+        if (extensionNs < 0 && (deadline == null || channel.isActive())) {
+            if (running) {
+                deadline.cancel(false);
+            }
+            startTimer(time.toNanos());
         }
-        if (deadline == null || channel.isActive()) {
-            deadline = channel.eventLoop().schedule(() -> channel.close(), time.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void startTimer(long ns) {
+        extensionNs = 0;
+        deadline = channel.eventLoop().schedule(this::onTimer, ns, TimeUnit.NANOSECONDS);
+    }
+
+    private void onTimer() {
+        if (extensionNs > 0) {
+            startTimer(extensionNs);
+        } else {
+            channel.close();
         }
     }
 
@@ -152,22 +191,61 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         advance();
     }
 
-    /** Consumes decoded input as far as the current request allows, then pauses or resumes the gate. */
+    /** Runs the pending steps and consumes decoded input as far as the current request allows, then pauses or resumes the gate. */
     private void advance() {
-        while (wantsInput() && !decoded.isEmpty()) {
-            HttpObject next = decoded.remove();
-            try {
-                consume(next);
-            } catch (SSLException | RuntimeException | StackOverflowError e) {
-                fail(e);
-            } finally {
-                ReferenceCountUtil.release(next);
+        advancing = true;
+        try {
+            runSteps();
+            while (wantsInput() && !decoded.isEmpty()) {
+                HttpObject next = decoded.remove();
+                try {
+                    consume(next);
+                } catch (SSLException | RuntimeException | StackOverflowError e) {
+                    fail(e);
+                } finally {
+                    ReferenceCountUtil.release(next);
+                }
+                runSteps();
             }
+        } finally {
+            advancing = false;
         }
         if (wantsInput()) {
             gate.resume();
         } else {
             gate.pause(current.watched);
+        }
+    }
+
+    private void runSteps() {
+        for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
+            try {
+                step.run();
+            } catch (RuntimeException | StackOverflowError e) {
+                LOG.error("event=http_request_failed", e);
+                channel.close();
+            }
+        }
+    }
+
+    /** Runs a step on the event loop, after the caller has returned. */
+    private void onLoop(Runnable step) {
+        if (channel.eventLoop().inEventLoop() && advancing) {
+            steps.add(step);
+        } else {
+            execute(step);
+        }
+    }
+
+    private void execute(Runnable step) {
+        try {
+            channel.eventLoop().execute(() -> {
+                steps.add(step);
+                advance();
+                hadTurn = false;
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("event=admin_connection_failed", e); // the listener is closed, and the connection with it
         }
     }
 
@@ -251,11 +329,12 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         if (current != null) {
             current.responded = true;
         }
+        boolean withBody = current == null || current.wantsBody();
         discardInput();
         current = null;
         closeAfter(timeout);
         connections.onIdle(channel);
-        channel.writeAndFlush(responded ? Unpooled.EMPTY_BUFFER : response.toHttp(false))
+        gate.write(responded ? Unpooled.EMPTY_BUFFER : response.encode(channel.alloc(), false, withBody))
                 .addListener(sent -> finishOutput());
     }
 
@@ -336,6 +415,10 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             return bytes <= limit;
         }
 
+        boolean wantsBody() {
+            return !head.method().equals(HttpMethod.HEAD);
+        }
+
         void onContent(HttpContent content) {
             receivedBytes += content.content().readableBytes();
             if (!acceptsBody(receivedBytes)) {
@@ -392,16 +475,16 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
         private void send(Response reply, Runnable done) {
             // After a final response, a client that waited for 100 Continue may or may not send its body.
             boolean keepAlive = HttpUtil.isKeepAlive(head) && !awaitsContinue;
-            FullHttpResponse response;
+            ByteBuf response;
             try {
-                response = reply.toHttp(keepAlive);
+                response = reply.encode(channel.alloc(), keepAlive, wantsBody());
             } catch (IllegalArgumentException e) { // a header value that HTTP cannot carry
                 done.run();
                 fail(e);
                 return;
             }
             responded = true;
-            ChannelFuture write = channel.writeAndFlush(response);
+            ChannelFuture write = gate.write(response);
             if (!admitted && !write.isDone()) {
                 connections.onPublicResponse(channel, reply.bodyBytes());
             }
@@ -412,11 +495,16 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
                     channel.close();
                     return;
                 }
-                onLoop(() -> onSent(keepAlive)); // a separate task, or pipelined requests would nest
+                if (hadTurn) {
+                    execute(() -> onSent(keepAlive));
+                } else {
+                    onLoop(() -> onSent(keepAlive));
+                }
             });
         }
 
         private void onSent(boolean keepAlive) {
+            hadTurn = true;
             sent = true;
             closeAfter(timeout);
             connections.onIdle(channel);
@@ -438,22 +526,6 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             done.run();
             channel.write(response.streamHead(head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
             source.accept(new EventStream(channel));
-        }
-
-        private void onLoop(Runnable step) {
-            try {
-                channel.eventLoop().execute(() -> {
-                    try {
-                        step.run();
-                        advance();
-                    } catch (RuntimeException | StackOverflowError e) {
-                        LOG.error("event=http_request_failed", e);
-                        channel.close();
-                    }
-                });
-            } catch (RejectedExecutionException e) {
-                LOG.debug("event=admin_connection_failed", e); // the listener is closed, and the connection with it
-            }
         }
     }
 }

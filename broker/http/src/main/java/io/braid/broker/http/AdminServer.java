@@ -1,6 +1,8 @@
 package io.braid.broker.http;
 
+import io.braid.protocol.network.DescriptorBudget;
 import io.braid.protocol.network.ListenerSecurity;
+import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.TlsTurns;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.bootstrap.ServerBootstrap;
@@ -157,6 +159,12 @@ public final class AdminServer implements AutoCloseable {
         return (InetSocketAddress) acceptor.localAddress();
     }
 
+    /** Counts all subsequent connections against the node's file descriptors. Call it only once. */
+    public void useDescriptors(DescriptorBudget budget, NetworkListener events) {
+        connections.useDescriptors(budget);
+        acceptor.pipeline().addFirst(budget.gate(DescriptorBudget.Priority.INTERNAL, "ADMIN", events));
+    }
+
     /** Routes all subsequent requests under {@code /v1} to the service. */
     public void open(HttpService service) {
         api = service;
@@ -299,6 +307,11 @@ public final class AdminServer implements AutoCloseable {
     /** Closes the listener and its connections immediately. */
     @Override
     public void close() {
+        // An event loop that is shut down while it runs a task ends without closing its channels.
+        if (acceptor != null && !loop.isShuttingDown()) {
+            acceptor.close().awaitUninterruptibly(CLOSE_MS);
+            loop.submit(connections::closeAll).awaitUninterruptibly(CLOSE_MS);
+        }
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
         threads.shutdownNow();
         scrapes.shutdownNow();

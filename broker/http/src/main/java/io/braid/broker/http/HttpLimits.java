@@ -60,9 +60,6 @@ public final class HttpLimits {
 
     public static final int MAX_RECEIVE_PARTITIONS = 1000;
 
-    /** The minimum memory budget on any heap. It fits the largest response plus the reserve for other users. */
-    public static final int MIN_MEMORY_BYTES = 32 << 20;
-
     /** The share of each global limit that one authenticated user may hold. */
     public static final int USER_PERCENT = 50;
 

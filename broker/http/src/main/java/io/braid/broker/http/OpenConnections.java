@@ -1,5 +1,7 @@
 package io.braid.broker.http;
 
+import io.braid.protocol.network.DescriptorBudget;
+import io.braid.protocol.network.DescriptorBudget.Priority;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
@@ -8,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,6 +24,12 @@ final class OpenConnections {
     /** The number of unsent responses allowed at any size, so that a few large scrapes do not evict one another. */
     private static final int MIN_UNSENT = 4;
 
+    /** Connections may use one in this many of the file descriptors before idle ones are evicted. */
+    private static final int DESCRIPTOR_SHARE = 8;
+
+    /** The number of idle connections allowed at any descriptor limit, for probes, scrapers and a browser. */
+    private static final int MIN_EVICTABLE = 16;
+
     private final Map<Channel, InetAddress> open = new HashMap<>();
     /** Connections without an admitted request or stream, least recently used first. */
     private final Map<InetAddress, Set<Channel>> evictable = new HashMap<>();
@@ -28,17 +37,28 @@ final class OpenConnections {
     private final Map<Channel, Integer> unsent = new LinkedHashMap<>();
 
     private long unsentBytes;
+    private volatile DescriptorBudget descriptors = new DescriptorBudget();
 
     /** Adds a connection. At the limit, evicts the oldest connection of the address with the most evictable ones. */
     void add(SocketChannel channel) {
         open.put(channel, channel.remoteAddress().getAddress());
         onIdle(channel);
         channel.closeFuture().addListener(closed -> remove(channel));
-        if (open.size() > HttpLimits.MAX_CONNECTIONS) {
+        if (open.size() > HttpLimits.MAX_CONNECTIONS || isShortOfDescriptors()) {
             evict(Collections.max(evictable.values(), Comparator.comparingInt(Set::size))
                     .iterator()
                     .next());
         }
+    }
+
+    /** Keeps idle HTTP connections from taking the descriptors of clients and other nodes. */
+    private boolean isShortOfDescriptors() {
+        return (open.size() > descriptors.limit() / DESCRIPTOR_SHARE || !descriptors.hasRoom(Priority.CLIENT))
+                && evictable.values().stream().mapToInt(Set::size).sum() > MIN_EVICTABLE;
+    }
+
+    void useDescriptors(DescriptorBudget budget) {
+        descriptors = budget;
     }
 
     /** Exempts a connection from eviction until {@link #onIdle}. */
@@ -68,6 +88,10 @@ final class OpenConnections {
         if (address != null) {
             evictable.computeIfAbsent(address, key -> new LinkedHashSet<>()).add(channel);
         }
+    }
+
+    void closeAll() {
+        List.copyOf(open.keySet()).forEach(this::evict);
     }
 
     /** Closes a connection, bypassing the TLS handler, which would keep unsent bytes until it sends its close alert. */

@@ -2,6 +2,7 @@ package io.braid.broker.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 
@@ -29,6 +30,11 @@ final class ReadGate extends ChannelDuplexHandler {
         paused = true;
         watching = watch && waiting.isEmpty();
         context.channel().config().setAutoRead(watching);
+    }
+
+    /** Sends bytes that are already encoded. The gate precedes the HTTP encoder, so they bypass it. */
+    ChannelFuture write(ByteBuf encoded) {
+        return context.writeAndFlush(encoded);
     }
 
     void resume() {

@@ -4,11 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValidationUtil;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -29,10 +30,14 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 public final class Response {
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
-    private static final String JSON = "application/json";
+    private static final Map<String, String> JSON_HEADERS = of(HttpResponseStatus.OK, "application/json", new byte[0])
+            .with("x-content-type-options", "nosniff")
+            .with("cache-control", "no-store")
+            .headers;
     private static final Set<HttpResponseStatus> MAY_BE_EMPTY =
             Set.of(HttpResponseStatus.NO_CONTENT, HttpResponseStatus.NOT_MODIFIED);
     private static final JsonFactory JSON_FACTORY = new JsonFactory();
+    private static final int MAX_COPIED_BYTES = 16 << 10;
     private static final byte[] EMPTY_BODY = new byte[0];
 
     private final HttpResponseStatus status;
@@ -74,9 +79,7 @@ public final class Response {
         ResponseBuffer bytes = new ResponseBuffer();
         write(body, bytes);
         bytes.write('\n'); // for readability in a terminal
-        return of(status, JSON, bytes.toByteArray())
-                .with("x-content-type-options", "nosniff")
-                .with("cache-control", "no-store");
+        return new Response(status, JSON_HEADERS, bytes.toByteArray());
     }
 
     public static Response json(HttpResponseStatus status, Map<String, ?> fields) {
@@ -171,15 +174,34 @@ public final class Response {
         return response;
     }
 
-    FullHttpResponse toHttp(boolean keepAlive) {
-        FullHttpResponse response =
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
-        headers.forEach((name, value) -> response.headers().set(name, value));
-        if (body.length > 0 || !MAY_BE_EMPTY.contains(status)) {
-            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+    /**
+     * Encodes the whole response. For a small one, Netty's header objects and encoder cost more than its JSON.
+     *
+     * @param withBody false for a HEAD request
+     * @throws IllegalArgumentException if HTTP cannot carry a header's value
+     */
+    ByteBuf encode(ByteBufAllocator buffers, boolean keepAlive, boolean withBody) {
+        StringBuilder text = new StringBuilder(256)
+                .append("HTTP/1.1 ")
+                .append(status.code())
+                .append(' ')
+                .append(status.reasonPhrase());
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            if (HttpHeaderValidationUtil.validateValidHeaderValue(header.getValue()) >= 0) {
+                throw new IllegalArgumentException("header " + header.getKey() + " has a prohibited character");
+            }
+            text.append("\r\n").append(header.getKey()).append(": ").append(header.getValue());
         }
-        response.headers()
-                .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-        return response;
+        if (body.length > 0 || !MAY_BE_EMPTY.contains(status)) {
+            text.append("\r\ncontent-length: ").append(body.length);
+        }
+        text.append(keepAlive ? "\r\nconnection: keep-alive\r\n\r\n" : "\r\nconnection: close\r\n\r\n");
+        byte[] head = text.toString().getBytes(StandardCharsets.ISO_8859_1);
+        byte[] content = withBody ? body : EMPTY_BODY;
+        return content.length > MAX_COPIED_BYTES
+                ? Unpooled.wrappedBuffer(head, content)
+                : buffers.ioBuffer(head.length + content.length)
+                        .writeBytes(head)
+                        .writeBytes(content);
     }
 }

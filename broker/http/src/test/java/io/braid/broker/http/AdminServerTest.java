@@ -232,6 +232,16 @@ class AdminServerTest {
     }
 
     @Test
+    void manyPipelinedRequestsMayAllBeAnsweredOnTheEventLoop() throws IOException {
+        String rejected = "DELETE /healthz HTTP/1.1\r\n\r\n".repeat(500);
+        try (AdminServer server = start(ANY_PORT, writer -> {}, Optional::empty, Optional::empty);
+                Socket client = send(server, rejected + "GET /healthz HTTP/1.1\r\nConnection: close\r\n\r\n")) {
+            assertThat(allFrom(client).replaceAll("(?s)HTTP/1.1 (\\d+).*?\r\n\r\n[^\n]*\n", "$1 "))
+                    .isEqualTo("405 ".repeat(500) + "200 ");
+        }
+    }
+
+    @Test
     void connectionWithoutACompleteRequestTimesOut() throws IOException {
         Duration timeout = Duration.ofSeconds(3);
         try (AdminServer server = AdminServer.start(

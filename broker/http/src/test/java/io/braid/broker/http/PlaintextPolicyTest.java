@@ -2,7 +2,6 @@ package io.braid.broker.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.handler.codec.http.FullHttpResponse;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -10,10 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PlaintextPolicyTest {
-    private static Optional<FullHttpResponse> rejection(String target, String host, boolean encrypted) {
+    private static Optional<Response> rejection(String target, String host, boolean encrypted) {
         Request request =
                 Requests.of("GET", target, host == null ? Map.of() : Map.of("host", host), "10.0.0.1", encrypted);
-        return PlaintextPolicy.rejection(request).map(response -> response.toHttp(true));
+        return PlaintextPolicy.rejection(request);
     }
 
     @ParameterizedTest
@@ -29,7 +28,7 @@ class PlaintextPolicyTest {
     void plaintextRequestsForPrivatePathsAreDirectedToTls(String target, String host, int status, String location) {
         assertThat(rejection(target, host, false)).hasValueSatisfying(response -> {
             assertThat(response.status().code()).isEqualTo(status);
-            assertThat(response.headers().get("location")).isEqualTo(location);
+            assertThat(response.header("location").orElse(null)).isEqualTo(location);
         });
         assertThat(rejection(target, host, true)).isEmpty();
     }

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Formats an event as one line of key=value pairs with the message last, followed by the stack trace if there is one.
@@ -17,7 +18,7 @@ import java.util.Arrays;
  */
 final class KeyValueLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     @Override
     public String doLayout(ILoggingEvent event) {

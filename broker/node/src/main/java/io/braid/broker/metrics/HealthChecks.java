@@ -3,6 +3,7 @@ package io.braid.broker.metrics;
 import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.operator.Alert;
+import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicLimits;
@@ -77,6 +78,7 @@ public final class HealthChecks {
             checks.coordinators();
             checks.mirrors();
             checks.archives();
+            checks.certificates();
             checks.process();
         });
         return checks.issues.values().stream().flatMap(List::stream).toList();
@@ -96,9 +98,13 @@ public final class HealthChecks {
         private final Map<Alert, List<HealthIssue>> issues = new EnumMap<>(Alert.class);
 
         private void report(Alert alert, String subject, String message, String action) {
+            report(alert, alert.issue(subject, message, action));
+        }
+
+        private void report(Alert alert, HealthIssue issue) {
             List<HealthIssue> same = issues.computeIfAbsent(alert, none -> new ArrayList<>());
             if (same.size() < MAX_ISSUES_PER_ALERT) {
-                same.add(alert.issue(subject, message, action));
+                same.add(issue);
             }
         }
 
@@ -214,7 +220,9 @@ public final class HealthChecks {
                         Alert.CONNECTIONS_REFUSED,
                         broker,
                         "the broker reached a connection limit and rejected connections in the last 5 minutes",
-                        "look for a client that leaks connections, or raise max.connections");
+                        "look for a client that leaks connections, or raise max.connections and ulimit -n, which"
+                                + " together allow " + count(meters.sum(Metric.CONNECTIONS_LIMIT))
+                                + " client connections");
             }
         }
 
@@ -269,8 +277,8 @@ public final class HealthChecks {
                 report(
                         Alert.UNSYNCED_TAIL_LOST,
                         broker,
-                        "the broker lost the unflushed end of a log in a power failure, and restores it from other"
-                                + " replicas",
+                        "the broker lost the unflushed end of a log in a power failure or with its volume, and"
+                                + " restores it from other replicas",
                         "check whether other brokers report the same, in which case records may be lost");
             }
             double slow =
@@ -317,6 +325,14 @@ public final class HealthChecks {
                         broker,
                         "replicas that are offline until their recovery succeeds: " + count(recovering),
                         "check the object store, and search the broker's log for event=shard_offline");
+            }
+            double failingIndexes = meters.sum(Metric.KEY_INDEX_FAILING);
+            if (failingIndexes > 0) {
+                report(
+                        Alert.KEY_INDEX_FAILS,
+                        broker,
+                        "replicas whose key index cannot be built or written: " + count(failingIndexes),
+                        "search the broker's log for event=key_index_failed");
             }
             if (increase(Metric.STATE_REBUILDS, HOUR_MS) > 0) {
                 report(
@@ -466,6 +482,15 @@ public final class HealthChecks {
                         "run " + RetentionPause.RESUME_COMMAND + ", or delete " + RetentionPause.TOPIC_KEY
                                 + " from the restored topics");
             }
+        }
+
+        void certificates() {
+            Map<String, Long> bySetting = new TreeMap<>(); // listeners often share a file
+            for (Meter meter : meters.all(Metric.CERTIFICATE_REMAINING)) {
+                bySetting.merge(meter.getId().getTag("setting"), (long) MeterValues.value(meter), Math::min);
+            }
+            bySetting.forEach((setting, seconds) -> CertificateIssues.of(broker, "a certificate in " + setting, seconds)
+                    .ifPresent(issue -> report(Alert.CERTIFICATE_EXPIRES, issue)));
         }
 
         void process() {

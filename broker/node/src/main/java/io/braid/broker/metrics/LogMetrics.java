@@ -25,6 +25,7 @@ public final class LogMetrics implements LogListener {
     private final LongAdder recoveredBytes = new LongAdder();
     private final LongAdder lostBytes = new LongAdder();
     private final LongAdder corruptions = new LongAdder();
+    private final LongAdder keyIndexRebuilds = new LongAdder();
     private final LongAdder rewrites = new LongAdder();
     private final LongAdder rewrittenSegments = new LongAdder();
     private final LongAdder rewriteBytes = new LongAdder();
@@ -48,6 +49,7 @@ public final class LogMetrics implements LogListener {
         meters.counter(Metric.RECOVERY_BYTES, recoveredBytes::sum);
         meters.counter(Metric.TAIL_LOST, lostBytes::sum);
         meters.counter(Metric.LOG_DAMAGE, corruptions::sum);
+        meters.counter(Metric.KEY_INDEX_REBUILDS, keyIndexRebuilds::sum);
         meters.counter(Metric.REWRITES, rewrites::sum);
         meters.counter(Metric.REWRITTEN_SEGMENTS, rewrittenSegments::sum);
         meters.counter(Metric.REWRITE_BYTES, rewriteBytes::sum);
@@ -118,6 +120,11 @@ public final class LogMetrics implements LogListener {
     @Override
     public void onSegmentsScanned(int shard, long segmentBytes, long deadBytes) {
         dead.put(shard, deadBytes);
+    }
+
+    @Override
+    public void onKeyIndexDiscarded(int shard, String reason) {
+        keyIndexRebuilds.increment();
     }
 
     @Override

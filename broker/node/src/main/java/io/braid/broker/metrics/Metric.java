@@ -45,12 +45,25 @@ enum Metric {
             "listener"),
     CONNECTIONS_OPENED(
             "braid.connections.opened", Kind.COUNTER, "connections", "The number of accepted connections.", "listener"),
+    CONNECTIONS_LIMIT(
+            "braid.connections.limit",
+            Kind.GAUGE,
+            "connections",
+            "The maximum number of client connections: max.connections, or less if the file descriptors do not suffice."),
     CONNECTIONS_REFUSED(
             "braid.connections.refused",
             Kind.COUNTER,
             "connections",
-            "The number of connections closed immediately because of max.connections.",
+            "The number of connections closed immediately because of max.connections or the limit on file descriptors.",
             "listener"),
+    CERTIFICATE_REMAINING(
+            "braid.certificate.remaining.seconds",
+            Kind.GAUGE,
+            "s",
+            "The time until the first certificate of a key store or trust store expires; negative afterward. The"
+                    + " listener is cluster or raft for connections between nodes.",
+            "listener",
+            "setting"),
     PROTOCOL_VIOLATIONS(
             "braid.connections.violations",
             Kind.COUNTER,
@@ -133,7 +146,7 @@ enum Metric {
             "braid.log.lost.bytes",
             Kind.COUNTER,
             "bytes",
-            "The bytes that were not yet fsynced and were lost in a power failure."),
+            "A lower bound on the bytes that were not yet fsynced, and were lost in a power failure or with a disconnected volume."),
     LOG_DAMAGE(
             "braid.log.damages", Kind.COUNTER, "ranges", "The number of corrupt ranges found among fsynced entries."),
     DIRECTORIES_READ_ONLY(
@@ -412,6 +425,34 @@ enum Metric {
             Kind.COUNTER,
             "rebuilds",
             "The number of times that a shard was reopened to rebuild corrupt state from its log."),
+    KEY_INDEX_ENTRIES(
+            "braid.key.index.entries", Kind.GAUGE, "records", "The number of records in the files of the key indexes."),
+    KEY_INDEX_BYTES("braid.key.index.bytes", Kind.GAUGE, "bytes", "The size of the key indexes on disk."),
+    KEY_INDEX_RUNS(
+            "braid.key.index.runs",
+            Kind.GAUGE,
+            "files",
+            "The number of runs in the key indexes. A lookup reads one block from each run of its shard."),
+    KEY_INDEX_BUILDING(
+            "braid.key.index.building",
+            Kind.GAUGE,
+            "shards",
+            "The number of replicas that are indexing the existing records of a topic."),
+    KEY_INDEX_BUILD_PERCENT(
+            "braid.key.index.build.percent",
+            Kind.GAUGE,
+            "percent",
+            "The progress of the least advanced of those replicas in its current topic, or 100 if there is none."),
+    KEY_INDEX_FAILING(
+            "braid.key.index.failing",
+            Kind.GAUGE,
+            "shards",
+            "The number of replicas whose key index cannot be built or written."),
+    KEY_INDEX_REBUILDS(
+            "braid.key.index.rebuilds",
+            Kind.COUNTER,
+            "rebuilds",
+            "The number of key indexes that were discarded because they were corrupt or did not match their log."),
     OPEN_TRANSACTIONS_LIMIT(
             "braid.open.transactions.limit",
             Kind.GAUGE,

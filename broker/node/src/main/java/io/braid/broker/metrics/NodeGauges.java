@@ -14,6 +14,7 @@ public final class NodeGauges {
     public enum Level {
         HEAP_POOL_USED(Metric.HEAP_POOL_USED),
         HEAP_POOL_LIMIT(Metric.HEAP_POOL_LIMIT),
+        CONNECTIONS_LIMIT(Metric.CONNECTIONS_LIMIT),
         REQUEST_BYTES_HELD(Metric.REQUEST_BYTES_HELD),
         LOG_BYTES(Metric.LOG_BYTES),
         SHARDS(Metric.SHARDS),
@@ -84,6 +85,11 @@ public final class NodeGauges {
      */
     public void bind(Labeled depth, String name, LongSupplier source) {
         meters.gauge(depth.metric, source, name);
+    }
+
+    /** Adds the source for the remaining seconds of a key store or trust store. */
+    public void bindCertificates(String listener, String setting, LongSupplier source) {
+        meters.gauge(Metric.CERTIFICATE_REMAINING, source, listener, setting);
     }
 
     /** Adds the source for the number of fetch sessions that exceeded a setting. */

@@ -1,8 +1,10 @@
 package io.braid.broker.metrics;
 
+import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.log.state.StateBudget;
+import java.util.function.Supplier;
 
 /** Metrics for the cache of the state on disk, and for the writes that its budget delays or rejects. */
 public final class StateMetrics {
@@ -25,5 +27,15 @@ public final class StateMetrics {
         meters.counter(Metric.STATE_DEFERRED_FETCHES, counters.deferredFetches()::sum);
         meters.counter(Metric.STATE_REBUILDS, counters.rebuilds()::sum);
         meters.gauge(Metric.OPEN_TRANSACTIONS_LIMIT, transactions::limit);
+    }
+
+    /** Registers the meters of a broker's key indexes. Call once. */
+    public void bindKeyIndexes(Supplier<KeyIndexer.Totals> totals) {
+        meters.gauge(Metric.KEY_INDEX_ENTRIES, () -> totals.get().entries());
+        meters.gauge(Metric.KEY_INDEX_BYTES, () -> totals.get().sizeBytes());
+        meters.gauge(Metric.KEY_INDEX_RUNS, () -> totals.get().runs());
+        meters.gauge(Metric.KEY_INDEX_BUILDING, () -> totals.get().building());
+        meters.gauge(Metric.KEY_INDEX_BUILD_PERCENT, () -> totals.get().buildPercent());
+        meters.gauge(Metric.KEY_INDEX_FAILING, () -> totals.get().failing());
     }
 }

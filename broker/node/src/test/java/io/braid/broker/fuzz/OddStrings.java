@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
+import java.util.Locale;
 
 /** Generates strings that parsers tend to mishandle. None of them is a URL, a host address or an absolute path. */
 final class OddStrings {
@@ -128,7 +129,7 @@ final class OddStrings {
             while (at + run < string.length() && string.charAt(at + run) == c) {
                 run++;
             }
-            out.append(c >= ' ' && c <= '~' ? String.valueOf(c) : String.format("\\u%04x", (int) c));
+            out.append(c >= ' ' && c <= '~' ? String.valueOf(c) : String.format(Locale.ROOT, "\\u%04x", (int) c));
             out.append(run > 20 ? "<" + run + " times>" : "");
             at += run > 20 ? run : 1;
         }

@@ -1,6 +1,7 @@
 package io.braid.broker.fuzz;
 
 import io.braid.protocol.FrameReadable;
+import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
@@ -118,6 +119,13 @@ final class SchemaWriter {
             }
             field.writeLong(choices.boundary(Long.SIZE));
             fields.put(tag, choices.odd() ? Mutations.mutate(choices, field.toByteArray()) : field.toByteArray());
+        }
+        if (choices.oneIn(parent.startsWith("partition") ? 8 : 200)) {
+            ByteWriter version = new ByteWriter();
+            version.writeUuid(values.topicId());
+            version.writeLong(choices.number(1, Long.SIZE));
+            version.writeLong(choices.number(-1, Long.SIZE));
+            fields.put(KeyCondition.TAG, version.toByteArray());
         }
         out.writeVarint(fields.size());
         fields.forEach((tag, bytes) -> {

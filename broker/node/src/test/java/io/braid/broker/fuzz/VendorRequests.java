@@ -8,11 +8,13 @@ import io.braid.controller.Proposal;
 import io.braid.controller.RequestId;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +24,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** Generates the bodies of Braid's own requests from a table of their layouts. */
 final class VendorRequests {
     static final ApiCatalog CATALOG = FeedApis.addTo(
-                    WatchApi.addTo(PageApis.addTo(ScanApis.addTo(ApiCatalog.builder()))))
+                    WatchApi.addTo(PageApis.addTo(ScanApis.addTo(KeyApis.addTo(ApiCatalog.builder())))))
             .build();
 
     /** The fields of each request as type:name. The name selects the plausible value. */
@@ -48,6 +50,7 @@ final class VendorRequests {
                     "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
             Map.entry(ScanApis.SCAN_FETCH, "scan:request"),
             Map.entry(ScanApis.LOCATE_OFFSETS, "locate:request"),
+            Map.entry(KeyApis.READ_KEYS, "keys:topic"),
             Map.entry(ScanApis.LIST_MATCHES, "matches:request"),
             Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
             Map.entry(
@@ -134,6 +137,7 @@ final class VendorRequests {
                 case "scan" -> new ScanRequests(out, choices, values).writeScan();
                 case "matches" -> new ScanRequests(out, choices, values).writeListMatches();
                 case "locate" -> new ScanRequests(out, choices, values).writeLocate();
+                case "keys" -> readKeys(out, choices, values, name);
                 case "command" -> out.writeBytes(proposal(choices));
                 default -> { // an enclosed Kafka request; the type is its version
                     ApiKeys enclosed = ApiKeys.valueOf(name);
@@ -156,6 +160,29 @@ final class VendorRequests {
                 "{\"schemaType\":\"JSON\",\"schema\":\"{}\",\"compatibility\":\"FULL\"}")) {
             out.writeBytes(OddStrings.encode(choices.string(field)));
         }
+    }
+
+    private static void readKeys(ByteWriter out, Choices choices, FieldValues values, String topic) {
+        out.writeSigned(choices.number(choices.pick(KeyApis.ANY_BROKER, FuzzedNode.ID), Integer.SIZE));
+        out.writeBytes(OddStrings.encode(choices.string(values.string("", topic))));
+        boolean resumes = choices.oneIn(3);
+        int keys = choices.odd() ? choices.size(30_000) : resumes ? 1 : choices.below(3);
+        out.writeVarint(keys);
+        for (int i = 0; i < keys; i++) {
+            out.writeBytes((i == 0 ? "" : "k" + i).getBytes(StandardCharsets.UTF_8));
+        }
+        out.writeSigned(choices.number(choices.between(-1, 0), Integer.SIZE));
+        out.writeBoolean(choices.oneIn(2));
+        out.writeSigned(choices.number(resumes ? -1 : choices.between(-1, 0), Long.SIZE));
+        out.writeUuid(resumes ? values.topicId() : Uuid.ZERO_UUID);
+        int offsets = choices.odd() ? choices.size(30_000) : resumes ? 1 : 0;
+        out.writeVarint(offsets);
+        for (int i = 0; i < offsets; i++) {
+            out.writeVarint((int) choices.number(i, Integer.SIZE));
+            out.writeVarlong(choices.number(choices.below(10), Long.SIZE));
+        }
+        out.writeSigned(choices.number(10, Integer.SIZE));
+        out.writeSigned(choices.number(values.number("max_bytes"), Integer.SIZE));
     }
 
     /** Writes the fields of a ResumePoints request from the member epoch on. */

@@ -104,6 +104,8 @@ class HealthChecksTest {
             }
             case "BraidQueueProblem" -> meters.gauge(Metric.QUEUE_PROBLEMS, () -> 1, "workers");
             case "BraidObjectStoreFails" -> meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, () -> 1, "put");
+            case "BraidCertificateExpires" ->
+                meters.gauge(Metric.CERTIFICATE_REMAINING, () -> 20 * 86_400, "SSL", "ssl.keystore.location");
             case "BraidObjectStoreFenced" -> meters.gauge(Metric.ARCHIVE_FENCED, () -> 1);
             case "BraidArchiveDamaged" -> meters.gauge(Metric.ARCHIVE_DAMAGED_OBJECTS, () -> 1);
             case "BraidUploadLags" ->
@@ -141,6 +143,7 @@ class HealthChecksTest {
             case "BraidStateFlushBehind" -> use(Metric.STATE_UNFLUSHED, 61, Metric.STATE_BUDGET);
             case "BraidOpenTransactionsNearLimit" -> use(Metric.OPEN_TRANSACTIONS, 81, Metric.OPEN_TRANSACTIONS_LIMIT);
             case "BraidShardsRecovering" -> meters.gauge(Metric.SHARDS_RECOVERING, () -> 1);
+            case "BraidKeyIndexFails" -> meters.gauge(Metric.KEY_INDEX_FAILING, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);
             case "BraidCoordinatorMemoryLow" -> use(Metric.COORDINATOR_STATE, 71, Metric.COORDINATOR_BUDGET);
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);

@@ -178,6 +178,11 @@ class LiveMetricsTest {
                 production.get(NodeGauges.class).getMethod("bindRejectedSessions", String.class, LongSupplier.class))) {
             gauges.bindRejectedSessions("sample", () -> 7);
         }
+        if (isCalled(production
+                .get(NodeGauges.class)
+                .getMethod("bindCertificates", String.class, String.class, LongSupplier.class))) {
+            gauges.bindCertificates("sample", "sample", () -> 7);
+        }
     }
 
     private static boolean isUsed(JavaClasses production, Enum<?> gauge) {

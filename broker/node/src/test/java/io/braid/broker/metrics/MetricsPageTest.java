@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.GeneratedPage;
 import io.braid.broker.group.GroupStats;
+import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.shard.StateCounters;
@@ -67,11 +68,13 @@ class MetricsPageTest {
         metrics.requests().requestCompleted(CONNECTION, produce, (short) 13, 100, 2_000_000, 3_000_000);
         metrics.traffic().rejected(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
         metrics.log().onAppended(2, 1000, 30);
+        metrics.state().bindKeyIndexes(() -> KeyIndexer.Totals.NONE);
         metrics.state().bind(new StateBudget(1 << 20), new StateCounters(), new OpenTransactionLimit());
         for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {
             metrics.gauges().bind(depth, "0", () -> 7);
         }
         metrics.gauges().bindRejectedSessions("fetch.session.heap.percent", () -> 0);
+        metrics.gauges().bindCertificates("SSL", "ssl.keystore.location", () -> 0);
         metrics.topicFiles().bind(() -> 0, () -> 0, () -> 0, () -> 0);
         metrics.gauges().bind(NodeGauges.Level.TOPICS, () -> 12);
         metrics.traffic().produced(Uuid.ZERO_UUID, 0, 0, 100);

@@ -2,96 +2,144 @@ package io.braid.broker.node;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A class data sharing archive of the library classes. JVMs map the archive instead of reading and verifying each
- * class, which saves a third of the work of starting a test node.
+ * A class data sharing archive of this JVM's class path, which halves the CPU time that a node process needs to start.
  *
- * <p>The first process that finds no archive lists the classes that it loads. After it exits, a background process
- * creates the archive from that list. Later processes use it, including those of later test runs. The archive is
- * optional: a JVM ignores an incompatible one. If several test JVMs start processes concurrently, only one creates it.
- * If creation fails, there is no archive until {@code target} is deleted.
+ * <p>The first test that starts a process creates the archive in the background, and processes use it once it is complete. The name of its
+ * directory depends on the modification times of the class path, so an outdated archive is never used. If creation fails, there is no
+ * archive until the code changes. Thread-safe.
  */
 final class ClassArchive {
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    private static final String CLASS_PATH =
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    private static final List<String> ENTRIES = List.of(CLASS_PATH.split(File.pathSeparator));
 
-    /**
-     * The library jars (true) and Braid's own classes (false). The latter change and may be in directories, which an
-     * archive does not support. kafka-clients is among the latter, because the node replaces two of its classes.
-     */
-    private final Map<Boolean, String> classPath;
+    private final Path directory;
 
-    private final Path file;
-    private final Path list;
-
-    ClassArchive() {
-        String entries = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-        classPath = Arrays.stream(entries.split(File.pathSeparator))
-                .collect(Collectors.partitioningBy(
-                        entry -> entry.endsWith(".jar")
-                                && !entry.contains("/target/")
-                                && !entry.contains("kafka-clients"),
-                        Collectors.joining(File.pathSeparator)));
-        int fits = (System.getProperty("java.vm.version") + classPath.get(true)).hashCode();
-        file = Path.of("target", "libraries-" + Integer.toHexString(fits) + ".jsa")
-                .toAbsolutePath();
-        list = Path.of(file + ".classes");
+    private ClassArchive(Path directory) {
+        this.directory = directory;
     }
 
-    /** Starts a main class with the class path of this JVM. */
-    Process start(List<String> options, Class<?> program, List<String> arguments, ProcessBuilder.Redirect errors)
-            throws IOException {
-        ProcessBuilder java = new ProcessBuilder(JAVA, "-Xlog:disable", "-Xlog:all=error:stderr");
-        boolean lists = false;
-        if (Files.exists(file)) {
-            java.command().add("-XX:SharedArchiveFile=" + file);
-        } else if (isFirst()) {
-            lists = true;
-            java.command().add("-XX:DumpLoadedClassList=" + list);
-        }
-        java.command().addAll(options);
-        // The archive's class path must be a prefix of the process's class path.
-        java.command().addAll(List.of("-cp", classPath.get(true) + File.pathSeparator + classPath.get(false)));
-        java.command().add(program.getName());
-        java.command().addAll(arguments);
-        Process process = java.redirectError(errors).start();
-        if (lists) {
-            var unused = process.onExit().thenRun(this::make);
-        }
-        return process;
-    }
-
-    private boolean isFirst() {
+    /** Returns the archive, and starts its creation if no JVM has done so. */
+    static ClassArchive open() {
         try {
-            Files.createFile(list);
-            return true;
-        } catch (IOException e) { // the file exists or the directory does not
-            return false;
+            long version = System.getProperty("java.vm.version").hashCode();
+            for (String entry : ENTRIES) {
+                if (!isTestDirectory(entry) && Files.exists(Path.of(entry))) {
+                    try (Stream<Path> files = Files.walk(Path.of(entry))) {
+                        version = 31 * version
+                                + files.mapToLong(file -> file.toFile().lastModified())
+                                        .sum();
+                    }
+                }
+            }
+            Path archives =
+                    Files.createDirectories(Path.of("target", "class-archives").toAbsolutePath());
+            ClassArchive archive = new ClassArchive(archives.resolve(Long.toHexString(version)));
+            archive.createOnce();
+            return archive;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private void make() {
-        // A killed process leaves a partial line at the end of the list.
+    /** Returns the JVM options that select the class path and, if it is complete, the archive. */
+    List<String> options() {
+        Path archive = directory.resolve("classes.jsa");
+        if (!Files.exists(archive)) {
+            return List.of("-cp", CLASS_PATH);
+        }
+        // The archive's class path must be a prefix of the process's class path.
+        List<String> path = new ArrayList<>(List.of(jars()));
+        ENTRIES.stream().filter(ClassArchive::isTestDirectory).forEach(path::add);
+        return List.of("-XX:SharedArchiveFile=" + archive, "-cp", String.join(File.pathSeparator, path));
+    }
+
+    private static boolean isTestDirectory(String entry) {
+        return entry.endsWith("test-classes");
+    }
+
+    /** Returns the archive's class path, which must not contain directories. */
+    private String jars() {
+        return String.join(
+                File.pathSeparator,
+                ENTRIES.stream()
+                        .filter(entry -> !isTestDirectory(entry))
+                        .map(this::jarOf)
+                        .toList());
+    }
+
+    private String jarOf(String entry) {
+        return Files.isDirectory(Path.of(entry))
+                ? directory.resolve(ENTRIES.indexOf(entry) + ".jar").toString()
+                : entry;
+    }
+
+    private void createOnce() throws IOException {
+        try {
+            Files.createDirectory(directory);
+        } catch (FileAlreadyExistsException e) {
+            return;
+        }
         String script =
                 """
-                sed '$d' "$2.classes" > "$2.whole" &&
-                "$1" -Xshare:dump -XX:SharedClassListFile="$2.whole" -XX:SharedArchiveFile="$2.new" -cp "$3" &&
-                mv "$2.new" "$2"
+                find .. -mindepth 1 -maxdepth 1 ! -name "${PWD##*/}" -exec rm -rf {} +
+                jars=$1
+                shift
+                "$@" && rm -rf data &&
+                  "$1" -Xshare:dump -XX:SharedClassListFile=list -XX:SharedArchiveFile=new -cp "$jars" && mv new classes.jsa
                 """;
-        try {
-            new ProcessBuilder("sh", "-c", script, "sh", JAVA, file.toString(), classPath.get(true))
-                    .redirectErrorStream(true)
-                    .redirectOutput(new File(file + ".log"))
-                    .start();
-        } catch (IOException e) {
-            System.err.println("cannot create the class archive: " + e);
+        List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh", jars()));
+        command.addAll(NodeProcess.javaCommand());
+        command.addAll(List.of("-XX:DumpLoadedClassList=list", "-cp", CLASS_PATH, ClassArchive.class.getName()));
+        new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile())
+                .start();
+    }
+
+    /** Loads the classes that a cluster uses, and packs the class path's directories. Runs in the archive's directory. */
+    public static void main(String[] args) throws Exception {
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            System.err.println("the training run failed: " + failure);
+            Runtime.getRuntime().halt(1);
+        });
+        ClassArchive archive = new ClassArchive(Path.of("").toAbsolutePath());
+        rehearse(archive.directory.resolve("data"));
+        ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
+        System.exit(ENTRIES.stream()
+                .filter(entry -> !isTestDirectory(entry) && Files.isDirectory(Path.of(entry)))
+                .mapToInt(entry -> jar.run(System.out, System.err, "c0f", archive.jarOf(entry), "-C", entry, "."))
+                .sum());
+    }
+
+    private static void rehearse(Path data) throws Exception {
+        try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, "group.initial.rebalance.delay.ms", "0");
+                KafkaProducer<byte[], byte[]> producer = cluster.node(1).producer("transactional.id", "t");
+                KafkaConsumer<byte[], byte[]> consumer = cluster.node(2).consumer("group.id", "g")) {
+            cluster.createTopic("t", 3, Map.of());
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("t", new byte[1])).get();
+            producer.commitTransaction();
+            consumer.subscribe(List.of("t"));
+            Waits.await("the record is read")
+                    .until(() -> !consumer.poll(Waits.FAST_POLL).isEmpty());
+            new TestHttpClient(cluster.node(3).adminAddress()).get("/v1/topics");
         }
     }
 }

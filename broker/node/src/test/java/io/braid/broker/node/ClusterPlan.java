@@ -31,7 +31,7 @@ final class ClusterPlan {
         this.nodes = nodes;
         this.ports = new ArrayList<>();
         for (int i = 0; i < nodes * KINDS; i++) {
-            ports.add(ThreeNodes.freePort());
+            ports.add(Ports.freePort());
         }
         this.settings = List.of(settings);
     }
@@ -59,12 +59,16 @@ final class ClusterPlan {
         return "127.0.0.1:" + port(node, GATEWAY);
     }
 
+    String controller(int node) {
+        return "127.0.0.1:" + port(node, CONTROLLER);
+    }
+
     String[] settings(int node) {
         List<String> all = new ArrayList<>(List.of(
                 "node.id", Integer.toString(node),
                 "controller.quorum.voters", voters(),
                 "listeners", "PLAINTEXT://127.0.0.1:" + port(node, KAFKA),
-                "controller.listener", "127.0.0.1:" + port(node, CONTROLLER),
+                "controller.listener", controller(node),
                 "raft.listener", "127.0.0.1:" + port(node, RAFT),
                 "inter.broker.listener", "127.0.0.1:" + port(node, INTER_BROKER),
                 "default.replication.factor", Integer.toString(nodes)));

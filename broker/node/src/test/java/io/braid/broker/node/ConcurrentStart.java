@@ -8,16 +8,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Starts nodes that wait for each other during startup. */
-final class ConcurrentStart {
+public final class ConcurrentStart {
     private ConcurrentStart() {}
 
     /** Starts one node. */
-    interface Start<N> {
+    public interface Start<N> {
         N of(int id) throws Exception;
     }
 
     /** Starts all nodes concurrently and returns when they are ready. */
-    static <N> Map<Integer, N> together(List<Integer> ids, Start<N> start) throws Exception {
+    public static <N> Map<Integer, N> together(List<Integer> ids, Start<N> start) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(ids.size());
         try {
             Map<Integer, Future<N>> starting = new TreeMap<>();

@@ -24,31 +24,28 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A source node and a target node that the tests of a class share. Each test uses its own link, which copies the topics
  * that start with the link's name and a dot. A cluster holds at most 16 links.
  */
-abstract class MirrorFixture {
-    static TestNode source;
-    static TestNode target;
-    static Admin sourceAdmin;
-    static Admin targetAdmin;
+public abstract class MirrorFixture {
+    public static TestNode source;
+    public static TestNode target;
+    public static Admin sourceAdmin;
+    public static Admin targetAdmin;
 
     private static EventLoopGroup group;
     private static ProtocolClient operator;
 
-    /** A subclass that needs other settings hides this method. */
-    @BeforeAll
-    static void startNodes(@TempDir Path data) throws Exception {
+    /** A subclass calls this method or {@link #use} before all its tests. */
+    protected static void useDefaultNodes(Path data) throws Exception {
         use(
                 TestNode.start(data.resolve("source")),
                 TestNode.start(data.resolve("target"), "mirror.promotion.quiet.ms", "0"));
     }
 
-    static void use(TestNode from, TestNode to) throws Exception {
+    protected static void use(TestNode from, TestNode to) throws Exception {
         source = from;
         target = to;
         sourceAdmin = source.admin();
@@ -59,7 +56,7 @@ abstract class MirrorFixture {
     }
 
     @AfterAll
-    static void stopNodes() {
+    protected static void stopNodes() {
         operator.close();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         targetAdmin.close();
@@ -69,27 +66,27 @@ abstract class MirrorFixture {
     }
 
     /** Sends an operator request to the target. */
-    static <R> R call(ApiMessage request, Class<R> type) {
+    protected static <R> R call(ApiMessage request, Class<R> type) {
         return type.cast(operator.send(request.apiKey(), (short) 0, request, Duration.ofMinutes(1))
                 .join());
     }
 
-    static AlterMirrorResponse attempt(AlterMirrorRequest request) {
+    protected static AlterMirrorResponse attempt(AlterMirrorRequest request) {
         return call(request, AlterMirrorResponse.class);
     }
 
     /** Sends a change that must succeed. */
-    static AlterMirrorResponse alter(AlterMirrorRequest request) {
+    protected static AlterMirrorResponse alter(AlterMirrorRequest request) {
         AlterMirrorResponse response = attempt(request);
         assertThat(response.error()).as(response.message()).isEqualTo(Errors.NONE);
         return response;
     }
 
-    static void createLink(String link) {
+    protected static void createLink(String link) {
         alter(AlterMirrorRequest.create(link, source.bootstrap(), Map.of(), List.of(link + "."), 0));
     }
 
-    static void createAtSource(String topic, int partitions, Map<String, String> configs) throws Exception {
+    protected static void createAtSource(String topic, int partitions, Map<String, String> configs) throws Exception {
         sourceAdmin
                 .createTopics(List.of(new NewTopic(topic, partitions, (short) 1).configs(configs)))
                 .all()
@@ -97,19 +94,19 @@ abstract class MirrorFixture {
         Waits.awaitLeaders(sourceAdmin, topic);
     }
 
-    static MirrorStatus status(String link) {
+    protected static MirrorStatus status(String link) {
         return call(new DescribeMirrorsRequest(link, 0, 100), DescribeMirrorsResponse.class)
                 .links()
                 .get(0);
     }
 
-    static void awaitTopics(String link, int count) {
+    protected static void awaitTopics(String link, int count) {
         Waits.await(link + " has " + count + " topics")
                 .until(() -> status(link).topics().total() == count);
     }
 
     /** Promotes all topics of a link, waits until they are writable, and returns the report. */
-    static List<String> promote(String link, boolean force) {
+    protected static List<String> promote(String link, boolean force) {
         long id = alter(AlterMirrorRequest.promote(link, TopicScope.ALL, force)).promotionId();
         return Waits.await(link + " is promoted")
                 .until(() -> status(link).promotion(id).orElseThrow(), Promotion::done)

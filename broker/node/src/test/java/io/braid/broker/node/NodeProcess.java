@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** A node in a separate process, which a test can kill. */
 public final class NodeProcess implements AutoCloseable {
-    private static final ClassArchive CLASSES = new ClassArchive();
+    private static ClassArchive classes; // guarded by the class
 
     private final Process process;
     private final long readyMs;
@@ -29,28 +29,23 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Starts a node with this JVM's class path and waits until it is ready. */
-    static NodeProcess start(Path data, String... settings) throws IOException {
+    public static NodeProcess start(Path data, String... settings) throws IOException {
         return startWithHeap("512m", data, settings);
     }
 
     /** Starts a node with the given heap size and the same amount of direct memory. */
-    static NodeProcess startWithHeap(String heap, Path data, String... settings) throws IOException {
+    public static NodeProcess startWithHeap(String heap, Path data, String... settings) throws IOException {
         return start(List.of("-Xmx" + heap), ProcessBuilder.Redirect.INHERIT, data, settings);
     }
 
     /** Starts a node with the given JVM options and log destination. */
-    static NodeProcess start(List<String> options, ProcessBuilder.Redirect log, Path data, String... settings)
+    public static NodeProcess start(List<String> options, ProcessBuilder.Redirect log, Path data, String... settings)
             throws IOException {
-        List<String> jvm = new ArrayList<>();
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(a -> a.startsWith("--add-") || a.startsWith("-Dchronicle") || a.startsWith("-Dio.netty"))
-                .forEach(jvm::add);
-        jvm.addAll(options);
-        jvm.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"));
         List<String> arguments = new ArrayList<>();
         new TreeMap<>(TestNode.config(data, settings)).forEach((key, value) -> arguments.add(key + "=" + value));
         long started = System.nanoTime();
-        Process process = CLASSES.start(jvm, NodeProcess.class, arguments, log);
+        Process process =
+                java(options, NodeProcess.class, arguments).redirectError(log).start();
         BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         String line;
@@ -65,18 +60,44 @@ public final class NodeProcess implements AutoCloseable {
         throw new IOException("the node exited before it was ready");
     }
 
+    /** Returns the command that runs a main class with this JVM's class path. */
+    public static synchronized ProcessBuilder java(List<String> options, Class<?> program, List<String> arguments) {
+        if (classes == null) {
+            classes = ClassArchive.open();
+        }
+        List<String> command = javaCommand();
+        command.addAll(options);
+        command.addAll(classes.options());
+        command.add(program.getName());
+        command.addAll(arguments);
+        return new ProcessBuilder(command);
+    }
+
+    static List<String> javaCommand() {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xlog:disable",
+                "-Xlog:all=error:stderr",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1"));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(a -> a.startsWith("--add-") || a.startsWith("-Dchronicle") || a.startsWith("-Dio.netty"))
+                .forEach(command::add);
+        return command;
+    }
+
     /** Milliseconds from the start of the process to its ready line. */
-    long readyMs() {
+    public long readyMs() {
         return readyMs;
     }
 
     /** Returns the port of a node with one Kafka listener. */
-    int port() {
+    public int port() {
         return Integer.parseInt(readyLine.replaceAll(".* kafka=[^ ]*:(\\d+) .*", "$1"));
     }
 
     /** Returns the host and port of the HTTP interface. */
-    String adminAddress() {
+    public String adminAddress() {
         return readyLine.replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
@@ -86,13 +107,13 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Sends SIGSTOP. The node stops responding, but its connections stay open. */
-    void pause() throws IOException, InterruptedException {
+    public void pause() throws IOException, InterruptedException {
         paused = true;
         signal("STOP");
     }
 
     /** Sends SIGCONT. */
-    void resume() throws IOException, InterruptedException {
+    public void resume() throws IOException, InterruptedException {
         signal("CONT");
         paused = false;
     }
@@ -110,7 +131,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 

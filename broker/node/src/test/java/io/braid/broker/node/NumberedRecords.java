@@ -31,7 +31,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  */
 public final class NumberedRecords implements AutoCloseable {
     /** An acknowledged record, with its position and the time of the acknowledgment. */
-    record Acked(long number, int partition, long offset, long atNs) {}
+    public record Acked(long number, int partition, long offset, long atNs) {}
 
     private final String topic;
     private final int partitions;
@@ -117,7 +117,7 @@ public final class NumberedRecords implements AutoCloseable {
     }
 
     /** Returns the number of records that the producer retried after an error. */
-    long retries() {
+    public long retries() {
         return producer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("record-retry-total")
                         && metric.getKey().group().equals("producer-metrics"))
@@ -136,7 +136,7 @@ public final class NumberedRecords implements AutoCloseable {
      * Waits until every partition has acknowledged a record sent after this call. Returns the time at which the last
      * partition did so.
      */
-    long awaitEveryPartition() {
+    public long awaitEveryPartition() {
         long fromNumber = sent;
         long fromNs = System.nanoTime();
         Map<Integer, Long> firstAckNs = awaitLong("every partition has acknowledged a new record")
@@ -159,7 +159,7 @@ public final class NumberedRecords implements AutoCloseable {
     }
 
     /** Returns the records acknowledged so far. */
-    List<Acked> acked() {
+    public List<Acked> acked() {
         return List.copyOf(acked);
     }
 

@@ -18,39 +18,39 @@ import org.apache.kafka.common.protocol.MessageUtil;
  * A connection that sends requests unmodified, for requests that real clients do not send and responses that they do
  * not expose.
  */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private final Socket socket;
 
-    RawConnection(TestNode node) throws IOException {
+    public RawConnection(TestNode node) throws IOException {
         this(node.port());
     }
 
-    RawConnection(int port) throws IOException {
+    public RawConnection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
     }
 
     /** Connects from another loopback address, such as 127.0.0.2. */
-    RawConnection(TestNode node, String from) throws IOException {
+    public RawConnection(TestNode node, String from) throws IOException {
         this(node.port(), from);
     }
 
-    RawConnection(int port, String from) throws IOException {
+    public RawConnection(int port, String from) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(from), 0);
         socket.setSoTimeout(60_000);
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // the test names the class that it expects
-    <R extends ApiMessage> R call(ApiKeys api, int version, ApiMessage request) throws IOException {
+    public <R extends ApiMessage> R call(ApiKeys api, int version, ApiMessage request) throws IOException {
         send(api, version, request);
         return receive(api, version);
     }
 
-    void send(ApiKeys api, int version, ApiMessage request) throws IOException {
+    public void send(ApiKeys api, int version, ApiMessage request) throws IOException {
         send(api, version, "test", request);
     }
 
-    void send(ApiKeys api, int version, String clientId, ApiMessage request) throws IOException {
+    public void send(ApiKeys api, int version, String clientId, ApiMessage request) throws IOException {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(api.id)
                 .setRequestApiVersion((short) version)
@@ -68,7 +68,7 @@ final class RawConnection implements AutoCloseable {
 
     /** Reads the next response, which must be for this API and version. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    <R extends ApiMessage> R receive(ApiKeys api, int version) throws IOException {
+    public <R extends ApiMessage> R receive(ApiKeys api, int version) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] frame = new byte[in.readInt()];
         in.readFully(frame);
@@ -80,7 +80,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Sends a bare SASL token, without a request header, and returns the node's token. */
-    byte[] login(byte[] message) throws IOException {
+    public byte[] login(byte[] message) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         out.write(ByteBuffer.allocate(4 + message.length)
                 .putInt(message.length)
@@ -93,7 +93,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Sends an ApiVersions request and returns whether the node closes the connection instead of responding. */
-    boolean isClosedByPeer() {
+    public boolean isClosedByPeer() {
         try {
             call(ApiKeys.API_VERSIONS, 0, new ApiVersionsRequestData());
             return false;

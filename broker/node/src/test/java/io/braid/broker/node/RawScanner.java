@@ -37,12 +37,12 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Scans one topic with raw requests, and reads it with Fetch for comparison. */
-final class RawScanner implements AutoCloseable {
+public final class RawScanner implements AutoCloseable {
     /** Longer than any test, so that only an event ends the wait. */
-    static final int FOREVER_MS = 300_000;
+    public static final int FOREVER_MS = 300_000;
 
-    /** @param firstOffset the first offset that has not been deleted */
-    record Batch(int partition, long firstOffset, long lastOffset, int crc, ScannedBatches.Kind kind) {}
+    /** A scanned batch, whose {@code firstOffset} is the first offset that has not been deleted. */
+    public record Batch(int partition, long firstOffset, long lastOffset, int crc, ScannedBatches.Kind kind) {}
 
     private static final ApiCatalog CATALOG =
             ScanApis.addTo(ApiCatalog.builder()).build();
@@ -53,16 +53,16 @@ final class RawScanner implements AutoCloseable {
     private final TopicImage topic;
 
     // The fields of the next request. Responses update the positions and the digest.
-    RangeSet partitions;
-    List<ShardPosition> positions;
-    long movedDigest;
-    int maxBytes = 1 << 20;
-    int minBytes = 1;
-    boolean readCommitted;
+    public RangeSet partitions;
+    public List<ShardPosition> positions;
+    public long movedDigest;
+    public int maxBytes = 1 << 20;
+    public int minBytes = 1;
+    public boolean readCommitted;
 
-    RangeSet moved = RangeSet.EMPTY;
+    public RangeSet moved = RangeSet.EMPTY;
 
-    RawScanner(TestNode node, String name) {
+    public RawScanner(TestNode node, String name) {
         port = node.port();
         client = ProtocolClient.connect("127.0.0.1", port, CATALOG, loops).join();
         topic = new TestMoves(node).image().topic(name).orElseThrow();
@@ -70,7 +70,7 @@ final class RawScanner implements AutoCloseable {
         rewind();
     }
 
-    List<Integer> shards() {
+    public List<Integer> shards() {
         return IntStream.range(0, topic.partitionCount())
                 .map(topic::shardOf)
                 .distinct()
@@ -78,30 +78,30 @@ final class RawScanner implements AutoCloseable {
                 .toList();
     }
 
-    void rewind() {
+    public void rewind() {
         positions = shards().stream().map(ShardPosition::start).toList();
     }
 
-    ScanFetchRequest.Selection selection() {
+    public ScanFetchRequest.Selection selection() {
         return new ScanFetchRequest.Selection(topic.id(), partitions, movedDigest, positions);
     }
 
-    CompletableFuture<ScanFetchResponse> send(int maxWaitMs) {
+    public CompletableFuture<ScanFetchResponse> send(int maxWaitMs) {
         return send(maxWaitMs, List.of(selection()));
     }
 
-    CompletableFuture<ScanFetchResponse> send(int maxWaitMs, List<ScanFetchRequest.Selection> selections) {
+    public CompletableFuture<ScanFetchResponse> send(int maxWaitMs, List<ScanFetchRequest.Selection> selections) {
         return call(new ScanFetchRequest(maxWaitMs, minBytes, maxBytes, readCommitted, selections))
                 .thenApply(ScanFetchResponse.class::cast);
     }
 
     /** Returns the first shard of a response that must not wait. */
-    ScanFetchResponse.Shard firstShard() {
+    public ScanFetchResponse.Shard firstShard() {
         return send(FOREVER_MS).join().results().get(0).shards().get(0);
     }
 
     /** Retries as a client does, because a background merge can replace a segment during the request. */
-    LocateOffsetsResponse locate(boolean othersAtEnd, PartitionOffset... offsets) {
+    public LocateOffsetsResponse locate(boolean othersAtEnd, PartitionOffset... offsets) {
         LocateOffsetsRequest request = new LocateOffsetsRequest(
                 topic.id(), partitions, shards(), List.of(offsets), othersAtEnd, readCommitted);
         return Waits.await("LocateOffsets needs no retry")
@@ -110,12 +110,12 @@ final class RawScanner implements AutoCloseable {
                         response -> response.error() != Errors.OFFSET_NOT_AVAILABLE);
     }
 
-    CompletableFuture<ApiMessage> call(ApiMessage request) {
+    public CompletableFuture<ApiMessage> call(ApiMessage request) {
         return client.send(request.apiKey(), ScanApis.VERSION, request, Duration.ofMinutes(2));
     }
 
     /** Advances past a response, and returns its batches. */
-    List<Batch> accept(ScanFetchResponse response) {
+    public List<Batch> accept(ScanFetchResponse response) {
         assertThat(response.error()).isEqualTo(Errors.NONE);
         ScanFetchResponse.Result result = response.results().get(0);
         assertThat(result.error()).isEqualTo(Errors.NONE);
@@ -142,7 +142,7 @@ final class RawScanner implements AutoCloseable {
     }
 
     /** Scans to the end of every shard, and returns each partition's batches in the order of their arrival. */
-    List<Batch> catchUp() {
+    public List<Batch> catchUp() {
         List<Batch> found = new ArrayList<>();
         Waits.await("the scan reaches the end")
                 .pollInterval(Duration.ofMillis(1))
@@ -158,7 +158,7 @@ final class RawScanner implements AutoCloseable {
     }
 
     /** Returns all batches of the selected partitions that have not moved, according to Fetch. */
-    List<Batch> fetchAll() throws IOException {
+    public List<Batch> fetchAll() throws IOException {
         List<Batch> found = new ArrayList<>();
         try (RawConnection connection = new RawConnection(port)) {
             for (int partition : partitions.minus(moved).stream().toArray()) {

@@ -23,22 +23,23 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A member of a share group that sends its requests for one topic unmodified. */
-final class RawShareMember implements AutoCloseable {
-    static final int SESSIONLESS = ShareExtensions.SESSIONLESS_EPOCH;
-    static final int ACCEPT = 1;
+public final class RawShareMember implements AutoCloseable {
+    public static final int SESSIONLESS = ShareExtensions.SESSIONLESS_EPOCH;
+    public static final int ACCEPT = 1;
 
-    static final int RENEW = 4;
+    public static final int RENEW = 4;
 
-    record Acquired(int partition, long offset, int deliveryCount) {}
+    public record Acquired(int partition, long offset, int deliveryCount) {}
 
-    final RawConnection connection;
+    public final RawConnection connection;
 
     private final String group;
     private final String member;
     private final Uuid topicId;
     private final int partitions;
 
-    RawShareMember(String address, String group, String member, Uuid topicId, int partitions) throws IOException {
+    public RawShareMember(String address, String group, String member, Uuid topicId, int partitions)
+            throws IOException {
         this.connection = new RawConnection(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
         this.group = group;
         this.member = member;
@@ -46,7 +47,7 @@ final class RawShareMember implements AutoCloseable {
         this.partitions = partitions;
     }
 
-    static void configure(Admin admin, ConfigResource.Type type, String name, String key, String value)
+    public static void configure(Admin admin, ConfigResource.Type type, String name, String key, String value)
             throws Exception {
         AlterConfigOp set = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(set)))
@@ -54,7 +55,7 @@ final class RawShareMember implements AutoCloseable {
                 .get();
     }
 
-    static ShareFetchRequestData fetchOf(String group, Uuid topicId, int partitions) {
+    public static ShareFetchRequestData fetchOf(String group, Uuid topicId, int partitions) {
         var topic = new ShareFetchRequestData.FetchTopic().setTopicId(topicId);
         topic.setPartitions(new ShareFetchRequestData.FetchPartitionCollection(partitions));
         IntStream.range(0, partitions)
@@ -68,7 +69,7 @@ final class RawShareMember implements AutoCloseable {
         return request;
     }
 
-    static ShareAcknowledgeRequestData acknowledgementOf(String group, Uuid topicId, Acquired record, int type) {
+    public static ShareAcknowledgeRequestData acknowledgementOf(String group, Uuid topicId, Acquired record, int type) {
         var batch = new ShareAcknowledgeRequestData.AcknowledgementBatch()
                 .setFirstOffset(record.offset())
                 .setLastOffset(record.offset())
@@ -88,7 +89,7 @@ final class RawShareMember implements AutoCloseable {
     }
 
     /** Returns a fetch in record-limit mode that waits for longer than the connection's timeout. */
-    ShareFetchRequestData request(int epoch, int maxRecords) {
+    public ShareFetchRequestData request(int epoch, int maxRecords) {
         return fetchOf(group, topicId, partitions)
                 .setMemberId(member)
                 .setShareSessionEpoch(epoch)
@@ -97,12 +98,12 @@ final class RawShareMember implements AutoCloseable {
                 .setMaxWaitMs(120_000);
     }
 
-    ShareFetchResponseData call(ShareFetchRequestData request) throws IOException {
+    public ShareFetchResponseData call(ShareFetchRequestData request) throws IOException {
         return connection.call(ApiKeys.SHARE_FETCH, 2, request);
     }
 
     /** Returns the error of the request, or else of its first partition. */
-    Errors error(ShareFetchRequestData request) throws IOException {
+    public Errors error(ShareFetchRequestData request) throws IOException {
         ShareFetchResponseData response = call(request);
         return Errors.forCode(response.responses().stream()
                 .findFirst()
@@ -110,11 +111,11 @@ final class RawShareMember implements AutoCloseable {
                 .orElse(response.errorCode()));
     }
 
-    List<Acquired> fetch(int epoch, int maxRecords) throws IOException {
+    public List<Acquired> fetch(int epoch, int maxRecords) throws IOException {
         return acquired(call(request(epoch, maxRecords)));
     }
 
-    static List<Acquired> acquired(ShareFetchResponseData response) {
+    public static List<Acquired> acquired(ShareFetchResponseData response) {
         assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.NONE);
         List<Acquired> records = new ArrayList<>();
         for (var topic : response.responses()) {
@@ -128,7 +129,7 @@ final class RawShareMember implements AutoCloseable {
         return records;
     }
 
-    Errors acknowledge(int epoch, Acquired record, int type) throws IOException {
+    public Errors acknowledge(int epoch, Acquired record, int type) throws IOException {
         ShareAcknowledgeResponseData response = connection.call(
                 ApiKeys.SHARE_ACKNOWLEDGE,
                 2,

@@ -12,12 +12,9 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -76,21 +73,9 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     }
 
     /** Starts all nodes concurrently. None of them may be running. */
-    void startAll() throws Exception {
-        ExecutorService starters = Executors.newFixedThreadPool(plan.nodes());
-        try {
-            Map<Integer, Future<N>> starting = new TreeMap<>();
-            for (int id = 1; id <= plan.nodes(); id++) {
-                int node = id;
-                Callable<N> start = () -> starter.start(plan.data(node), plan.settings(node));
-                starting.put(id, starters.submit(start));
-            }
-            for (Map.Entry<Integer, Future<N>> one : starting.entrySet()) {
-                nodes.put(one.getKey(), one.getValue().get());
-            }
-        } finally {
-            starters.shutdownNow();
-        }
+    public void startAll() throws Exception {
+        List<Integer> ids = IntStream.rangeClosed(1, plan.nodes()).boxed().toList();
+        nodes.putAll(ConcurrentStart.together(ids, id -> starter.start(plan.data(id), plan.settings(id))));
     }
 
     public N node(int id) {
@@ -98,7 +83,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     }
 
     /** Returns the alternating keys and values of a node. */
-    List<String> settings(int id) {
+    public List<String> settings(int id) {
         return List.of(plan.settings(id));
     }
 
@@ -115,6 +100,11 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
         return plan.gateway(id);
     }
 
+    /** Returns the address of a node's controller listener. */
+    public String controller(int id) {
+        return plan.controller(id);
+    }
+
     public Admin admin() {
         return admin;
     }
@@ -122,6 +112,11 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     /** Removes a node from the cluster's control and returns it. The caller must stop it. */
     public N take(int id) {
         return nodes.remove(id);
+    }
+
+    /** Shuts a node down cleanly. */
+    public void stop(int id) {
+        closeQuietly(take(id));
     }
 
     public void start(int id) throws Exception {
@@ -202,7 +197,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     }
 
     /** Waits until every running node in this JVM has applied the changes that any of them has applied. */
-    void awaitLatestMetadata() {
+    public void awaitLatestMetadata() {
         long latest = imageVersions().max().orElseThrow();
         Waits.await("all nodes have image " + latest)
                 .until(() -> imageVersions().allMatch(one -> one >= latest));
@@ -217,7 +212,7 @@ public final class TestCluster<N extends AutoCloseable> implements AutoCloseable
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         admin.close(Duration.ZERO);
         // Close concurrently: otherwise a node would wait for a majority in order to transfer its leadership.
         List<Thread> closing = nodes.values().stream()

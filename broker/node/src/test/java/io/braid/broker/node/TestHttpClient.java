@@ -13,14 +13,14 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A minimal client for a node's HTTP interface. */
-final class TestHttpClient {
+public final class TestHttpClient {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient client;
     private final String base;
 
     /** @param address host and port */
-    TestHttpClient(String address) {
+    public TestHttpClient(String address) {
         this(
                 "http",
                 address,
@@ -30,14 +30,14 @@ final class TestHttpClient {
                         .build());
     }
 
-    TestHttpClient(String scheme, String address, HttpClient client) {
+    public TestHttpClient(String scheme, String address, HttpClient client) {
         this.client = client;
         this.base = scheme + "://" + address;
     }
 
     /** An HTTP response. Its JSON is a missing node if there is no body. */
-    record Reply(int status, HttpHeaders headers, String text) {
-        JsonNode json() {
+    public record Reply(int status, HttpHeaders headers, String text) {
+        public JsonNode json() {
             try {
                 return JSON.readTree(text);
             } catch (IOException e) {
@@ -45,25 +45,26 @@ final class TestHttpClient {
             }
         }
 
-        String error() {
+        public String error() {
             return json().path("error").path("code").asText();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return headers.firstValue(name).orElse("");
         }
     }
 
-    Reply get(String path, String... headers) throws IOException, InterruptedException {
+    public Reply get(String path, String... headers) throws IOException, InterruptedException {
         return send("GET", path, "", headers);
     }
 
-    Reply post(String path, String json, String... headers) throws IOException, InterruptedException {
+    public Reply post(String path, String json, String... headers) throws IOException, InterruptedException {
         return send("POST", path, json, headers);
     }
 
-    /** @param headers alternating header names and values */
-    Reply send(String method, String path, String json, String... headers) throws IOException, InterruptedException {
+    /** Sends a request with alternating header names and values. */
+    public Reply send(String method, String path, String json, String... headers)
+            throws IOException, InterruptedException {
         HttpRequest.Builder request = request(path, headers)
                 .method(
                         method,
@@ -90,7 +91,7 @@ final class TestHttpClient {
         return new Reply(response.statusCode(), response.headers(), response.body());
     }
 
-    HttpRequest.Builder request(String path, String... headers) {
+    public HttpRequest.Builder request(String path, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
         for (int i = 0; i < headers.length; i += 2) {
             request.setHeader(headers[i], headers[i + 1]);
@@ -98,7 +99,7 @@ final class TestHttpClient {
         return request;
     }
 
-    HttpClient client() {
+    public HttpClient client() {
         return client;
     }
 }

@@ -25,7 +25,11 @@ public record TestMoves(TestNode via) {
 
     public void submit(String topic, int partition, MoveStep.Action action) {
         MoveStep step = new MoveStep(image().topic(topic).orElseThrow().id(), partition, action);
-        CommandResult result = NodeInternals.submit(via.node(), new Command.MovePartitions(List.of(step)));
+        submit(new Command.MovePartitions(List.of(step)));
+    }
+
+    public void submit(Command command) {
+        CommandResult result = NodeInternals.submit(via.node(), command);
         assertThat(result.ok()).as("%s", result).isTrue();
     }
 

@@ -33,18 +33,25 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Starts a single node with another clock. */
-    static TestNode start(NodeClock clock, Path data, String... settings) throws Exception {
+    public static TestNode start(NodeClock clock, Path data, String... settings) throws Exception {
         return start(NodeRuntime.SYSTEM.withClock(clock), data, settings);
     }
 
-    static TestNode start(NodeRuntime runtime, Path data, String... settings) throws Exception {
+    public static TestNode start(NodeRuntime runtime, Path data, String... settings) throws Exception {
         NodePlatform real = NodePlatform.SYSTEM;
         NodePlatform platform = new NodePlatform(
-                runtime, real.files(), real.disk(), real.bootId(), real.stores(), real.logSizes(), real.raft());
+                runtime,
+                real.files(),
+                real.disk(),
+                real.memory(),
+                real.stores(),
+                real.logSizes(),
+                real.raft(),
+                real.descriptors());
         return new TestNode(BraidNode.start(NodeConfig.parse(config(data, settings)), platform));
     }
 
-    static Map<String, String> config(Path data, String... settings) {
+    public static Map<String, String> config(Path data, String... settings) {
         Map<String, String> texts = new HashMap<>(Map.of(
                 "log.dirs", data.toString(),
                 "listeners", "PLAINTEXT://127.0.0.1:0",
@@ -68,15 +75,15 @@ public final class TestNode implements AutoCloseable {
         return at.getAddress().getHostAddress() + ":" + at.getPort();
     }
 
-    int port() {
+    public int port() {
         return node.kafkaAddresses().get(0).getPort();
     }
 
-    int controllerPort() {
+    public int controllerPort() {
         return port("controller");
     }
 
-    int interBrokerPort() {
+    public int interBrokerPort() {
         return port("inter-broker");
     }
 
@@ -89,7 +96,7 @@ public final class TestNode implements AutoCloseable {
         return node.readyLine(0).replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
-    BraidNode node() {
+    public BraidNode node() {
         return node;
     }
 

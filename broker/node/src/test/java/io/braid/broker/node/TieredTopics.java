@@ -23,15 +23,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** Writes and verifies numbered, incompressible records on nodes that move them to a directory store immediately. */
-final class TieredTopics {
-    static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
+public final class TieredTopics {
+    public static final Map<String, String> TIERED = Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
 
     /** The timestamp of record 0. Each further record is a millisecond newer. */
-    static final long FIRST_MS = System.currentTimeMillis() - 3_600_000;
+    public static final long FIRST_MS = System.currentTimeMillis() - 3_600_000;
 
     private TieredTopics() {}
 
-    static String[] settings(Path store, String... more) throws IOException {
+    public static String[] settings(Path store, String... more) throws IOException {
         return Stream.concat(
                         Stream.of(
                                 "remote.storage.url="
@@ -48,14 +48,14 @@ final class TieredTopics {
                 .toArray(String[]::new);
     }
 
-    static byte[] value(int number, int bytes) {
+    public static byte[] value(int number, int bytes) {
         byte[] value = new byte[bytes];
         new Random(number).nextBytes(value);
         return ByteBuffer.wrap(value).putInt(number).array();
     }
 
     /** Verifies a record's value and returns its number. */
-    static int numberOf(ConsumerRecord<byte[], byte[]> record) {
+    public static int numberOf(ConsumerRecord<byte[], byte[]> record) {
         int number = ByteBuffer.wrap(record.value()).getInt();
         assertThat(Arrays.equals(record.value(), value(number, record.value().length)))
                 .as("record %d is intact", number)
@@ -63,12 +63,12 @@ final class TieredTopics {
         return number;
     }
 
-    static List<Integer> numbers(int from, int to) {
+    public static List<Integer> numbers(int from, int to) {
         return IntStream.range(from, to).boxed().toList();
     }
 
     /** Writes to partition 0. The keys repeat after 256 records. */
-    static void write(KafkaProducer<byte[], byte[]> producer, String topic, int from, int to, int bytes)
+    public static void write(KafkaProducer<byte[], byte[]> producer, String topic, int from, int to, int bytes)
             throws Exception {
         var sent = numbers(from, to).stream()
                 .map(i -> producer.send(
@@ -80,7 +80,7 @@ final class TieredTopics {
     }
 
     /** Returns the numbers of all records of a topic. */
-    static List<Integer> read(TestNode node, String topic, String... settings) {
+    public static List<Integer> read(TestNode node, String topic, String... settings) {
         try (var consumer = node.consumer(settings)) {
             consumer.assign(consumer.partitionsFor(topic).stream()
                     .map(one -> new TopicPartition(topic, one.partition()))
@@ -98,7 +98,7 @@ final class TieredTopics {
         }
     }
 
-    static long offset(Admin admin, String topic, OffsetSpec spec) throws Exception {
+    public static long offset(Admin admin, String topic, OffsetSpec spec) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
         return admin.listOffsets(Map.of(partition, spec))
                 .partitionResult(partition)
@@ -106,18 +106,18 @@ final class TieredTopics {
                 .offset();
     }
 
-    static void awaitLocalStart(Admin admin, String topic, long offset) {
+    public static void awaitLocalStart(Admin admin, String topic, long offset) {
         Waits.await("only the store has " + topic + " below " + offset)
                 .until(() -> offset(admin, topic, OffsetSpec.earliestLocal()) >= offset);
     }
 
     /** Lists files while a node may be deleting some. */
-    static Stream<File> files(File root) {
+    public static Stream<File> files(File root) {
         File[] children = root.listFiles();
         return children == null ? Stream.of(root) : Stream.of(children).flatMap(TieredTopics::files);
     }
 
-    static long bytes(Path directory) {
+    public static long bytes(Path directory) {
         return files(directory.toFile()).mapToLong(File::length).sum();
     }
 }

@@ -13,14 +13,14 @@ import org.awaitility.core.IgnoredException;
  * Awaitility settings for tests of nodes. A condition runs on the calling thread, so it may use a consumer or a connection, and
  * an exception or a failed assertion in it ends the wait.
  */
-final class Waits {
+public final class Waits {
     /** The poll interval for a condition that only reads memory. */
-    static final Duration FAST_POLL = Duration.ofMillis(5);
+    public static final Duration FAST_POLL = Duration.ofMillis(5);
 
     private Waits() {}
 
     /** Waits for up to two minutes. The description states the expected condition and appears in the failure message. */
-    static ConditionFactory await(String description) {
+    public static ConditionFactory await(String description) {
         return Awaitility.await(description)
                 .atMost(Duration.ofMinutes(2))
                 .pollDelay(Duration.ZERO)
@@ -31,7 +31,7 @@ final class Waits {
     }
 
     /** Waits for as long as the longest test may run, so the test's own {@code @Timeout} usually ends the wait. */
-    static ConditionFactory awaitLong(String description) {
+    public static ConditionFactory awaitLong(String description) {
         return await(description).atMost(Duration.ofMinutes(15));
     }
 
@@ -39,7 +39,7 @@ final class Waits {
      * Waits until a single node leads every partition of a topic. CreateTopics responds before the node has opened new
      * shards, so requests without retries need this.
      */
-    static void awaitLeaders(Admin admin, String topic) {
+    public static void awaitLeaders(Admin admin, String topic) {
         await("every partition of " + topic + " has a leader")
                 .until(() -> admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().stream()
                         .allMatch(partition -> partition.leader() != null));

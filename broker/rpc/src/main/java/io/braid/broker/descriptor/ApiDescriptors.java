@@ -30,6 +30,7 @@ import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
@@ -161,6 +162,7 @@ public final class ApiDescriptors {
             api(FeedApis.TOPIC_CHANGES, ROUTED, IN_HANDLER, MEASURED, UNAUDITED),
             api(FeedApis.RULES, ROUTED, IN_HANDLER, MEASURED, UNAUDITED),
             api(FeedApis.SCHEMAS, ROUTED, IN_HANDLER, MEASURED, UNAUDITED),
+            api(KeyApis.READ_KEYS, ROUTED, IN_HANDLER, BOUNDED, UNAUDITED),
             api(ScanApis.SCAN_FETCH, DEDICATED, IN_HANDLER, BOUNDED, UNAUDITED),
             api(ScanApis.LOCATE_OFFSETS, DEDICATED, IN_HANDLER, MEASURED, UNAUDITED),
             api(ScanApis.RESUME_POINTS, ROUTED, IN_HANDLER, COORDINATOR, UNAUDITED),

@@ -11,8 +11,6 @@ import java.util.function.ToIntFunction;
  * any number of them cost the same. The journal is closed, and records nothing, until it is read. It closes again when
  * its readers are gone or too far behind. Owned by one thread.
  *
- * <p>The shards' journals share 1/64 of the heap, and so do the group coordinator's.
- *
  * @param <K> the key
  */
 public final class ChangeJournal<K> {

@@ -30,6 +30,7 @@ public enum Alert {
     OPEN_TRANSACTIONS_NEAR_LIMIT("BraidOpenTransactionsNearLimit", false),
     SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
+    KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),
     COORDINATOR_NOT_LOADED("BraidCoordinatorNotLoaded", true),
     OFFSETS_DISK_LOW("BraidOffsetsDiskLow", false),
@@ -45,6 +46,7 @@ public enum Alert {
     BACKUP_FAILS("BraidBackupFails", true),
     RECORDS_ONLY_IN_BACKUP("BraidRecordsOnlyInBackup", true),
     RETENTION_PAUSED("BraidRetentionPaused", false),
+    CERTIFICATE_EXPIRES("BraidCertificateExpires", false),
     FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;

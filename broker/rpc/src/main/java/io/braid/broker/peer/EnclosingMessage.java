@@ -3,6 +3,7 @@ package io.braid.broker.peer;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.PageApis;
@@ -57,6 +58,7 @@ abstract class EnclosingMessage extends VendorMessage {
                 .or(() -> OperatorApis.CATALOG.api(key))
                 .or(() -> FeedApis.CATALOG.api(key))
                 .or(() -> ScanApis.CATALOG.api(key))
+                .or(() -> KeyApis.CATALOG.api(key))
                 .filter(api -> api.supports(version));
     }
 

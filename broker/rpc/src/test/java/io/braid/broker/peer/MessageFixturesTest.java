@@ -8,6 +8,7 @@ import io.braid.broker.operator.OperatorApis;
 import io.braid.protocol.Api;
 import io.braid.protocol.FrameReadable;
 import io.braid.protocol.MessageEncoder;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.watch.WatchApi;
@@ -172,6 +173,7 @@ class MessageFixturesTest {
                         FeedApis.CATALOG,
                         PageApis.CATALOG,
                         ScanApis.CATALOG,
+                        KeyApis.CATALOG,
                         WatchApi.CATALOG)
                 .flatMap(catalog -> catalog.apis().stream())
                 .forEach(api -> {

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -84,7 +85,7 @@ class ReplicationMessageTest {
     }
 
     private static void assertFixture(ApiMessage message, ApiMessage empty, String fields) {
-        String expected = "%08x%s00".formatted(fields.length() / 2 + 1, fields);
+        String expected = String.format(Locale.ROOT, "%08x%s00", fields.length() / 2 + 1, fields);
         assertThat(HexFormat.of().formatHex(body(message))).isEqualTo(expected);
         assertThat(HexFormat.of().formatHex(body(copy(message, empty)))).isEqualTo(expected);
     }

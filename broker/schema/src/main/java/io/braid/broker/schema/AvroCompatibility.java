@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
@@ -104,8 +105,11 @@ final class AvroCompatibility {
                 if (reader.getFixedSize() != writer.getFixedSize()) {
                     report(
                             path,
-                            "the reader expects %d bytes, but the writer has %d"
-                                    .formatted(reader.getFixedSize(), writer.getFixedSize()));
+                            String.format(
+                                    Locale.ROOT,
+                                    "the reader expects %d bytes, but the writer has %d",
+                                    reader.getFixedSize(),
+                                    writer.getFixedSize()));
                 }
             }
             default -> {}

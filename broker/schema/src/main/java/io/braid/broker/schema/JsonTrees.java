@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.node.ValueNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Map;
 
 /** Reads untrusted JSON into trees of bounded size, with exact numbers. */
@@ -90,8 +91,13 @@ final class JsonTrees {
             // Cuts the parts of the message that name Jackson's settings.
             String reason = e.getOriginalMessage().split(" for `|: enable `| \\((start marker|for |not recog)", 2)[0];
             throw new SchemaException(
-                    "%s is not valid JSON at line %d, column %d: %s"
-                            .formatted(source, at.getLineNr(), at.getColumnNr(), reason),
+                    String.format(
+                            Locale.ROOT,
+                            "%s is not valid JSON at line %d, column %d: %s",
+                            source,
+                            at.getLineNr(),
+                            at.getColumnNr(),
+                            reason),
                     e);
         }
     }

@@ -8,6 +8,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -70,8 +71,12 @@ final class ProtobufValidator {
             }
             in.popLimit(outer);
         } else if (found != expected) {
-            throw new SchemaException("expected %s with wire type %d, but found wire type %d"
-                    .formatted(ProtoFile.typeName(field), expected, found));
+            throw new SchemaException(String.format(
+                    Locale.ROOT,
+                    "expected %s with wire type %d, but found wire type %d",
+                    ProtoFile.typeName(field),
+                    expected,
+                    found));
         } else if (found == WireFormat.WIRETYPE_START_GROUP) {
             message(in, field.getMessageType(), tag - found + WireFormat.WIRETYPE_END_GROUP, depth + 1, budget);
         } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {

@@ -46,16 +46,22 @@ public enum SchemaFormat {
      */
     public ParsedSchema parseStored(String text, Map<String, String> references) throws SchemaException {
         if (references.size() > SchemaLimits.MAX_REFERENCES) {
-            throw new SchemaException("the schema has %d direct and indirect references; the limit is %d"
-                    .formatted(references.size(), SchemaLimits.MAX_REFERENCES));
+            throw new SchemaException(String.format(
+                    Locale.ROOT,
+                    "the schema has %d direct and indirect references; the limit is %d",
+                    references.size(),
+                    SchemaLimits.MAX_REFERENCES));
         }
         long sizeBytes = text.getBytes(UTF_8).length;
         for (String reference : references.values()) {
             sizeBytes += reference.getBytes(UTF_8).length;
         }
         if (sizeBytes > SchemaLimits.MAX_SCHEMA_BYTES) {
-            throw new SchemaException("the schema and its references have %d bytes; the limit is %d"
-                    .formatted(sizeBytes, SchemaLimits.MAX_SCHEMA_BYTES));
+            throw new SchemaException(String.format(
+                    Locale.ROOT,
+                    "the schema and its references have %d bytes; the limit is %d",
+                    sizeBytes,
+                    SchemaLimits.MAX_SCHEMA_BYTES));
         }
         return new ParsedSchema(this, guard(() -> codec(text, references)), (int) sizeBytes);
     }

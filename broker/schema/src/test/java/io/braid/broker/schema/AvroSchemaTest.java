@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -208,8 +209,12 @@ class AvroSchemaTest {
     void typeWithExponentiallyManyPathsHasABoundedCost() throws IOException {
         String text = "{'type':'record','name':'R0','fields':[{'name':'leaf','type':'null'}]}";
         for (int i = 1; i <= 50; i++) {
-            text = "{'type':'record','name':'R%d','fields':[{'name':'a','type':%s},{'name':'b','type':'R%d'}]}"
-                    .formatted(i, text, i - 1);
+            text = String.format(
+                    Locale.ROOT,
+                    "{'type':'record','name':'R%d','fields':[{'name':'a','type':%s},{'name':'b','type':'R%d'}]}",
+                    i,
+                    text,
+                    i - 1);
         }
         ParsedSchema schema = parse(text);
 
@@ -224,7 +229,8 @@ class AvroSchemaTest {
     void schemaThatIsExpensiveToParseIsRejected() {
         StringBuilder chain = new StringBuilder("[{'type':'fixed','name':'R0','size':1}");
         for (int i = 1; i < 5000; i++) {
-            chain.append(",{'type':'record','name':'R%d','fields':[{'name':'a','type':'R%d'}]}".formatted(i, i - 1));
+            chain.append(String.format(
+                    Locale.ROOT, ",{'type':'record','name':'R%d','fields':[{'name':'a','type':'R%d'}]}", i, i - 1));
         }
 
         assertThatThrownBy(() -> parse(chain + "]")).hasMessageContaining("too complex");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -137,8 +138,13 @@ class JsonSchemaTest {
     @Test
     void expensiveSchemasAndPayloadsExhaustTheirBudget() throws IOException {
         ParsedSchema doubling = parse("{'items':{'$ref':'#/definitions/d0'},'definitions':{'d60':INT,"
-                + repeat(60, i -> "'d%d':{'anyOf':[{'$ref':'#/definitions/d%d'},{'$ref':'#/definitions/d%<d'}]}"
-                        .formatted(i, i + 1))
+                + repeat(
+                        60,
+                        i -> String.format(
+                                Locale.ROOT,
+                                "'d%d':{'anyOf':[{'$ref':'#/definitions/d%d'},{'$ref':'#/definitions/d%<d'}]}",
+                                i,
+                                i + 1))
                 + "}}");
         String collisions = repeat(20_000, i -> "[" + i + "," + -31 * i + "]");
 

@@ -82,7 +82,10 @@ final class KerberosService implements AutoCloseable {
         }
     }
 
-    /** Creates the SASL server for one client. */
+    /**
+     * Creates the SASL server for one client, on its event loop. The server gets no host name, which the JDK would look up
+     * in both directions. It uses the principal of the node's login instead.
+     */
     SaslServer newServer() throws SaslException {
         SaslServerCallbackHandler responses = new SaslServerCallbackHandler();
         responses.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
@@ -91,11 +94,7 @@ final class KerberosService implements AutoCloseable {
                     .callAs(
                             login.subject(),
                             () -> Sasl.createSaslServer(
-                                    SaslConfigs.GSSAPI_MECHANISM,
-                                    name.serviceName(),
-                                    name.hostName(),
-                                    configs,
-                                    responses));
+                                    SaslConfigs.GSSAPI_MECHANISM, name.serviceName(), null, configs, responses));
             return new UserMappingServer(server);
         } catch (CompletionException e) {
             throw new SaslException("cannot create a SASL server for " + name + ": " + e.getCause(), e.getCause());

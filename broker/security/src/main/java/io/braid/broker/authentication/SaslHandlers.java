@@ -9,6 +9,7 @@ import io.braid.broker.delegation.TokenSession;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.protocol.Principal;
+import io.braid.protocol.memory.Parallelism;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class SaslHandlers implements Component {
         this.metadata = metadata;
         this.listeners = Map.copyOf(listeners);
         this.failures = new FailedLogins(failureDelayMs);
-        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int threads = Math.max(1, Parallelism.ofProcess().threads() / 2);
         checkers = metadata.runtime().pool("braid-login", threads, 30, new LinkedBlockingQueue<>());
         Map<String, Object> options = new HashMap<>();
         listeners.values().forEach(logins -> options.putAll(logins.plainOptions()));

@@ -91,12 +91,21 @@ public final class CertificateAuthority {
     /** Creates a CA with a self-signed certificate. */
     public static CertificateAuthority create(String name, Instant from, Duration valid)
             throws GeneralSecurityException {
-        KeyPair keys = newKeys();
+        return selfSigned(subject(name), newKeys(), from, valid);
+    }
+
+    /** Returns this CA with a new validity. Its name and key stay, so either certificate verifies all that it issues. */
+    public CertificateAuthority renewed(Instant from, Duration valid) throws GeneralSecurityException {
+        X509Certificate old = authority.certificate();
+        return selfSigned(old.getSubjectX500Principal(), new KeyPair(old.getPublicKey(), authority.key()), from, valid);
+    }
+
+    private static CertificateAuthority selfSigned(X500Principal subject, KeyPair keys, Instant from, Duration valid)
+            throws GeneralSecurityException {
         List<Field> extensions = List.of(
                 new Field(Extension.basicConstraints, true, new BasicConstraints(true)),
                 new Field(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)),
                 new Field(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(idOf(keys.getPublic()))));
-        X500Principal subject = subject(name);
         return new CertificateAuthority(new Identity(
                 keys.getPrivate(), sign(keys.getPrivate(), subject, subject, keys, from, valid, extensions)));
     }

@@ -37,10 +37,24 @@ public final class CertificateFiles implements AutoCloseable {
 
     private final ScheduledExecutorService scheduler;
     private final Duration interval;
+    private final CertificateExpiry expiry;
 
     public CertificateFiles(NodeRuntime runtime, Duration interval) {
         this.interval = interval;
         this.scheduler = runtime.scheduler("braid-certificates");
+        this.expiry = new CertificateExpiry(runtime);
+    }
+
+    /** Returns the expiry of the loaded certificates, which each {@link Reader} updates as its last step. */
+    public CertificateExpiry expiry() {
+        return expiry;
+    }
+
+    /** Repeats the warnings about expiring certificates every day. Call it once all stores are loaded. */
+    public void warnDaily() {
+        if (!expiry.stores().isEmpty()) {
+            var unused = scheduler.scheduleWithFixedDelay(expiry::warn, 1, 1, TimeUnit.DAYS);
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.PeerListener;
 import io.braid.broker.config.TextFile;
 import io.braid.broker.config.TlsKeys;
+import io.braid.broker.tls.CertificateExpiry.Store;
 import io.braid.protocol.network.CertificateFlaw;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ListenerSecurity;
@@ -59,15 +60,16 @@ public final class ClusterTls {
         Optional<RaftTls> raft = Optional.empty();
         if (config.quorum().raftTls().isPresent()) {
             NodeConfig.TlsPaths paths = config.quorum().raftTls().get();
-            read("raft.tls", paths);
+            // Raft loads the files itself, but only for a handshake, so their expiry would not follow a renewal.
+            files.follow("raft", pathsOf(paths), () -> read("raft", paths, files.expiry()));
             raft = Optional.of(new TlsFiles(paths.key(), paths.certificate(), paths.authority()));
         }
         Optional<NodeConfig.TlsPaths> paths = TlsKeys.paths(values);
         ClusterTls brokers = new ClusterTls(
                 paths.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(
-                                files.follow("cluster", pathsOf(paths.get()), () -> read("cluster.tls", paths.get()))),
+                        : Optional.of(files.follow(
+                                "cluster", pathsOf(paths.get()), () -> read("cluster", paths.get(), files.expiry()))),
                 true);
         ClusterTls controllers = brokers;
         Optional<PeerListener> listener = PeerListener.ofBrokers(values);
@@ -96,18 +98,22 @@ public final class ClusterTls {
     /**
      * Loads and validates one set of files.
      *
-     * @param keys the prefix of the configuration keys that name the files
+     * @param name the first component of the configuration keys that name the files
      */
-    private static MutualTls read(String keys, NodeConfig.TlsPaths files) throws IOException {
+    private static MutualTls read(String name, NodeConfig.TlsPaths files, CertificateExpiry expiry) throws IOException {
+        String keys = name + ".tls";
+        String authority = keys + ".authority.file";
         String certificate = keys + ".certificate.file";
         List<X509Certificate> chain = read(certificate, files.certificate(), Certificates::in);
-        read(keys + ".authority.file", files.authority(), Certificates::in);
+        List<X509Certificate> authorities = read(authority, files.authority(), Certificates::in);
         PrivateKey key = read(keys + ".key.file", files.key(), PemKey::plain);
         Optional<String> flaw = CertificateFlaw.of(key, chain);
         if (flaw.isPresent()) {
             throw problem(certificate, files.certificate(), flaw.get());
         }
-        return MutualTls.of(files.key(), files.certificate(), files.authority());
+        MutualTls tls = MutualTls.of(files.key(), files.certificate(), files.authority());
+        expiry.onLoaded(new Store(name, certificate), chain, new Store(name, authority), authorities);
+        return tls;
     }
 
     /** Parses one item from the contents of a PEM file. */

@@ -52,7 +52,8 @@ public final class ListenerTls {
      * @throws IOException with a one-line message that names the key, its value and the problem
      */
     public static Supplier<SslContext> contexts(ListenerConfig config, CertificateFiles files) throws IOException {
-        return files.follow("listener " + config.listener().name(), storeFiles(config), () -> context(config));
+        return files.follow(
+                "listener " + config.listener().name(), storeFiles(config), () -> context(config, files.expiry()));
     }
 
     static List<Path> storeFiles(ListenerConfig config) {
@@ -87,7 +88,7 @@ public final class ListenerTls {
         }
     }
 
-    private static SslContext context(ListenerConfig config) throws IOException {
+    private static SslContext context(ListenerConfig config, CertificateExpiry expiry) throws IOException {
         KeyStore keys = StoredKeys.keys(config);
         Optional<KeyStore> authorities = StoredKeys.trustStore(config);
         TlsProfile profile = TlsProfile.of(config, keys);
@@ -108,6 +109,7 @@ public final class ListenerTls {
                     "event=listener_secured listener={} provider={}",
                     config.listener().name(),
                     profile.jdk().isPresent() ? "JDK reason=\"" + profile.reason() + '"' : OpenSsl.versionString());
+            expiry.onLoaded(config, keys, authorities.filter(any -> clientAuth(config) != ClientAuth.NONE));
             return context;
         } catch (SSLException | GeneralSecurityException | RuntimeException e) {
             throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));

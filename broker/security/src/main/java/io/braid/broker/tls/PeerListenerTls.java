@@ -72,7 +72,7 @@ final class PeerListenerTls {
                 : Optional.of(files.follow(
                         "peers " + config.listener().name(),
                         ListenerTls.storeFiles(config),
-                        () -> read(config, accepts)));
+                        () -> read(config, accepts, files.expiry())));
     }
 
     private static PrivateKeyEntry derive(String secret) throws IOException {
@@ -84,7 +84,7 @@ final class PeerListenerTls {
         }
     }
 
-    private static Stores read(ListenerConfig config, boolean accepts) throws IOException {
+    private static Stores read(ListenerConfig config, boolean accepts, CertificateExpiry expiry) throws IOException {
         boolean hasKey = accepts
                 || !config.get(SslKeys.KEYSTORE_LOCATION).isEmpty()
                 || !config.get(SslKeys.KEYSTORE_KEY).isEmpty();
@@ -96,10 +96,11 @@ final class PeerListenerTls {
                     first = Optional.of(new PrivateKeyEntry(key, keys.getCertificateChain(alias)));
                 }
             }
-            TrustManagerFactory trust = ListenerTls.trustManagers(
-                    config, StoredKeys.trustStore(config).orElse(null));
-            return new Stores(
-                    first, (X509ExtendedTrustManager) trust.getTrustManagers()[0], TlsProfile.of(config, keys));
+            Optional<KeyStore> authorities = StoredKeys.trustStore(config);
+            TrustManagerFactory trust = ListenerTls.trustManagers(config, authorities.orElse(null));
+            TlsProfile profile = TlsProfile.of(config, keys);
+            expiry.onLoaded(config, keys, authorities);
+            return new Stores(first, (X509ExtendedTrustManager) trust.getTrustManagers()[0], profile);
         } catch (GeneralSecurityException e) {
             throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }

@@ -22,6 +22,7 @@ import io.braid.image.PrefixRules;
 import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.memory.HeapLoan;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
@@ -67,9 +68,8 @@ public final class EmptyTopics implements AutoCloseable, Component {
     /** Limits the average scan rate, so that millions of topics do not keep the shards busy. */
     private static final int TOPICS_PER_MS = 20;
 
-    /** The most entries in {@link #seen}, which then uses a thirty-second of the heap. Further empty topics wait for a free entry. */
-    private static final int MAX_TRACKED =
-            Integer.highestOneBit((int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 1024));
+    /** The heap of an entry in {@link #seen}. */
+    private static final int ENTRY_BYTES = 32;
 
     private final NodeRuntime runtime;
     private final int brokerId;
@@ -78,6 +78,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
     private final PeerCalls peers;
     private final boolean deleteEnabled;
     private final LongSupplier clockMs;
+    private final HeapLoan heap;
     private final ThreadPoolExecutor thread;
 
     /** Read by any thread. */
@@ -102,6 +103,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
      * Creates the component without starting a thread.
      *
      * @param clockMs a monotonic clock
+     * @param heap the memory for tracking empty topics; further ones wait for a free entry
      */
     public EmptyTopics(
             int brokerId,
@@ -109,6 +111,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
             Shards shards,
             PeerCalls peers,
             LongSupplier clockMs,
+            HeapLoan heap,
             boolean deleteEnabled) {
         this.deleteEnabled = deleteEnabled;
         this.runtime = shards.runtime();
@@ -118,6 +121,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
         this.shards = shards;
         this.peers = peers;
         this.clockMs = clockMs;
+        this.heap = heap;
     }
 
     /**
@@ -200,6 +204,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
 
     private List<Due> forget() {
         seen = new EmptySince();
+        heap.release();
         return List.of();
     }
 
@@ -249,6 +254,9 @@ public final class EmptyTopics implements AutoCloseable, Component {
         nextRoundMs = Math.max(nextRoundMs, nowMs + count / TOPICS_PER_MS);
         look.finish();
         seen = look.now;
+        if (seen.size() == 0) {
+            heap.release();
+        }
         return look.due;
     }
 
@@ -269,7 +277,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
         private final List<Due> due = new ArrayList<>();
 
         /** The number of entries that this scan may still add. */
-        private int room = MAX_TRACKED - before.size();
+        private int room = Integer.highestOneBit((int) Math.min(1 << 28, heap.take() / ENTRY_BYTES)) - before.size();
 
         Scan(ClusterImage image, long nowMs) {
             this.image = image;

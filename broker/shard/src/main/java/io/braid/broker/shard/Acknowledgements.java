@@ -51,12 +51,12 @@ final class Acknowledgements {
         }
     }
 
-    /** Notifies {@code ack} once the entries below the LSN are committed, possibly immediately. Never times out. */
-    void whenCommitted(long lsn, WaitingAcks.Ack ack) {
+    /** Notifies {@code ack} once the entries below the LSN are committed, possibly immediately. */
+    void whenCommitted(long lsn, long deadlineMs, WaitingAcks.Ack ack) {
         if (lsn <= replica.commitLsn()) {
             ack.reached();
         } else {
-            forCommit.add(lsn, Long.MAX_VALUE, ack);
+            forCommit.add(lsn, deadlineMs, ack);
         }
     }
 

@@ -5,6 +5,7 @@ import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class OpenShards {
     private final ExecutorService rowReaders;
     private final ExecutorService moveReaders;
     private final Map<Integer, ShardHost> hosts = new ConcurrentHashMap<>();
+    private volatile KeyIndexPolicy keyPolicy = KeyIndexPolicy.NONE;
 
     /** An action that runs on a shard's thread. */
     @FunctionalInterface
@@ -91,7 +93,12 @@ final class OpenShards {
                 new OpenTransactionLimit(),
                 new StateCounters(),
                 () -> services.get().moves(),
-                moveReaders);
+                moveReaders,
+                () -> keyPolicy);
+    }
+
+    void keyPolicy(KeyIndexPolicy policy) {
+        keyPolicy = policy;
     }
 
     OpenTransactionLimit transactionLimit() {

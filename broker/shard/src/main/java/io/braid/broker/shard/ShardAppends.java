@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The path of a shard's appends, from admission to response. An append may wait for its rows or a flush
+ * The path of a shard's appends, from admission to response. An append may wait for its key ({@link KeyedAppend}), then for its rows or a flush
  * ({@link ParkedAppends}), then for a handover ({@link ShardMoves}), then for a leader
  * change ({@link HeldAppends}), and then for its transaction
  * ({@link TransactionParticipant}). At the end of the poll it is appended, unless its topic is closed
@@ -168,7 +168,11 @@ final class ShardAppends {
 
     /** See {@link TransactionParticipant.Host#whenCommitted}. */
     void whenCommitted(long lsn, Consumer<Errors> response) {
-        acks.whenCommitted(lsn, new WaitingAcks.Ack() {
+        whenCommitted(lsn, Long.MAX_VALUE, response);
+    }
+
+    void whenCommitted(long lsn, long deadlineMs, Consumer<Errors> response) {
+        acks.whenCommitted(lsn, deadlineMs, new WaitingAcks.Ack() {
             @Override
             public void reached() {
                 response.accept(Errors.NONE);
@@ -194,6 +198,37 @@ final class ShardAppends {
         }
         held.quiet(nowMs + maxMs);
         whenCommitted(replica.nextLsn(), error -> committed.accept(error == Errors.NONE));
+    }
+
+    /**
+     * Calls back with true once an entry that was appended after this call is committed, which proves that no other
+     * broker had replaced this leader. A log that cannot commit grows by at most one entry.
+     */
+    void confirmLeader(long deadlineMs, Consumer<Boolean> confirmed, long nowMs) {
+        if (host.leaderEpoch() < 0 || replica.awaited().length <= 1) {
+            confirmed.accept(host.leaderEpoch() >= 0);
+            return;
+        }
+        long lsn = replica.nextLsn();
+        whenCommitted(lsn, deadlineMs, earlier -> {
+            if (earlier == Errors.NONE && ensureEntryAt(lsn, nowMs)) {
+                whenCommitted(lsn + 1, deadlineMs, error -> confirmed.accept(error == Errors.NONE));
+            } else {
+                confirmed.accept(false);
+            }
+        });
+    }
+
+    private boolean ensureEntryAt(long lsn, long nowMs) {
+        try {
+            if (host.leaderEpoch() >= 0 && replica.nextLsn() == lsn) {
+                replica.appendAlone(entries -> entries.addEpochStart(replica.leaderEpoch()), nowMs);
+                host.onControlEntry();
+            }
+        } catch (IOException e) {
+            host.onAppendFailed(e, nowMs);
+        }
+        return host.leaderEpoch() >= 0 && replica.nextLsn() > lsn;
     }
 
     /** Ends the pause of {@link #quiesce} if this broker still leads. */

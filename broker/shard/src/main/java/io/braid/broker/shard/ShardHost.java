@@ -18,6 +18,7 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.entry.RunRows;
+import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +62,8 @@ final class ShardHost implements TransactionParticipant.Host {
             OpenTransactionLimit transactionLimit,
             StateCounters counters,
             Supplier<MoveEnvironment> moves,
-            Executor moveReaders) {}
+            Executor moveReaders,
+            Supplier<KeyIndexPolicy> keyPolicy) {}
 
     private final int shardId;
     private final SharedLog log;
@@ -105,7 +107,7 @@ final class ShardHost implements TransactionParticipant.Host {
         this.notifier = new FetchNotifier(log);
         SharedLogStore store = new SharedLogStore(log);
         this.replica = new ShardReplica(shardId, context.config(), store, notifier);
-        this.reads = new ShardReads(shardId, log, replica, notifier);
+        this.reads = new ShardReads(shardId, log, replica, notifier, context.keyPolicy());
         this.followers = new ReplicaServing(shardId, log, replica, thread);
         this.following = new ReplicaFollowing(this, log, replica, notifier, context.counters());
         this.openTransactions = context.transactionLimit().open();

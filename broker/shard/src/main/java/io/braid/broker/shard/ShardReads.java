@@ -5,6 +5,9 @@ import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
+import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.keys.KeyIndexView;
+import io.braid.log.keys.KeySnapshot;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
@@ -12,6 +15,7 @@ import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.TableSnapshot;
+import io.braid.protocol.keys.KeyPlacement;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,6 +41,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final SharedLog log;
     private final ShardReplica replica;
     private final FetchNotifier notifier;
+    private final Supplier<KeyIndexPolicy> keyPolicy;
 
     /** Weakly referenced, so kept only while a reader uses it, because it may retain a copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
@@ -43,10 +49,18 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private long startsTakenBelow;
     private Object startsVersion;
 
+    private final PlacementStarts placementStarts = new PlacementStarts();
+
     private ViewMarks marks = new ViewMarks(0);
     private int marksEpoch = -1;
 
-    ShardReads(int shardId, SharedLog log, ShardReplica replica, FetchNotifier notifier) {
+    ShardReads(
+            int shardId,
+            SharedLog log,
+            ShardReplica replica,
+            FetchNotifier notifier,
+            Supplier<KeyIndexPolicy> keyPolicy) {
+        this.keyPolicy = keyPolicy;
         this.shardId = shardId;
         this.log = log;
         this.replica = replica;
@@ -169,6 +183,23 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     @Override
+    public boolean isSettledLeader() {
+        return replica.leads() && replica.settled();
+    }
+
+    @Override
+    public boolean hasCommittedBefore(Uuid topicId, KeyPlacement placement) {
+        return placementStarts.isCommitted(topicId, placement.fingerprint(), replica.commitLsn(), replica.nextLsn());
+    }
+
+    @Override
+    public Map<Long, Long> undecided(Uuid topicId, int storedAs) {
+        int row =
+                log.partitions().cached(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), storedAs);
+        return row < 0 ? Map.of() : log.transactions().undecidedIn(row, replica.highWatermark(row));
+    }
+
+    @Override
     public List<HeldPartition> held() {
         List<HeldPartition> held = new ArrayList<>();
         log.transactions().forEachHeld(row -> {
@@ -279,6 +310,15 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         return replica.settled() && notifier.journal().is(journal)
                 ? Optional.of(log.tableSnapshot())
                 : Optional.empty();
+    }
+
+    @Override
+    public KeyIndexView keyIndex() {
+        return keys(false);
+    }
+
+    KeySnapshot keys(boolean forMaintenance) {
+        return log.keys(keyPolicy.get(), replica.commitLsn(), forMaintenance);
     }
 
     private Errors readError(int clientLeaderEpoch, boolean fromFollower) {

@@ -10,11 +10,16 @@ import io.braid.image.Location;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
+import io.braid.log.keys.KeyIndex;
+import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.keys.KeyIndexView;
+import io.braid.log.keys.KeySnapshot;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.remote.RemoteScans;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -203,6 +208,31 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return open.submit(shardId, (host, nowMs) -> response.accept(host.compactionScan()));
     }
 
+    /** Selects the topics that have a key index. Call this before the shards serve reads. */
+    public void keyPolicy(KeyIndexPolicy policy) {
+        open.keyPolicy(policy);
+    }
+
+    /** Returns a shard's key index, or empty if the shard is not on this broker. Any thread. */
+    public Optional<KeyIndex> keyIndex(int shardId) {
+        return Optional.ofNullable(open.find(shardId)).map(host -> host.log().keyIndex());
+    }
+
+    /**
+     * Takes a snapshot for the background work of a key index, without waking an idle shard thread. The result is empty if
+     * the shard is absent or offline, or its queue is full. Any thread.
+     */
+    public CompletableFuture<Optional<KeySnapshot>> keySnapshot(int shardId, boolean forMaintenance) {
+        CompletableFuture<Optional<KeySnapshot>> response = new CompletableFuture<>();
+        ShardHost host = open.find(shardId);
+        Runnable take = () -> response.complete(
+                host.offline() ? Optional.empty() : Optional.of(host.reads().keys(forMaintenance)));
+        if (host == null || !(host.thread().runHere(take) || host.thread().submit(nowMs -> take.run()))) {
+            response.complete(Optional.empty());
+        }
+        return response;
+    }
+
     /** Passes the result of a compaction to its shard. Any thread. */
     public void onCompacted(int shardId, CompactionResult result) {
         ShardHost host = open.find(shardId);
@@ -317,6 +347,14 @@ public final class Shards implements ShardAccess, AutoCloseable {
         handoffs.submit();
     }
 
+    /** Like {@link #append(int, AppendTask)} for a single batch with acks=all and a condition on its key. */
+    public void appendToKey(int shardId, AppendTask task, KeyedAppend.Lookup lookup) {
+        ShardThread thread = enqueue(shardId, task, (host, nowMs) -> new KeyedAppend(host, task, lookup).start());
+        if (thread != null) {
+            thread.wake();
+        }
+    }
+
     private static boolean isSmall(Collection<AppendTask> tasks) {
         int batches = 0;
         long bytes = 0;
@@ -380,6 +418,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         return runtime.completeOnTimeout(CompletableFuture.allOf(all), null, maxWaitMs)
                 .thenApply(done -> List.copyOf(quiet));
+    }
+
+    /** Returns whether the followers confirm, within the given time, that this broker still leads a shard. Any thread. */
+    public CompletableFuture<Boolean> confirmLeader(int shardId, long maxWaitMs) {
+        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+        return open.submit(shardId, (host, nowMs) -> host.appends()
+                        .confirmLeader(nowMs + maxWaitMs, confirmed::complete, nowMs))
+                ? runtime.completeOnTimeout(confirmed, false, maxWaitMs)
+                : CompletableFuture.completedFuture(false);
     }
 
     /**
@@ -641,6 +688,11 @@ public final class Shards implements ShardAccess, AutoCloseable {
          */
         Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest);
 
+        /** Returns the shard's key index as of the current commit LSN. Cheap. */
+        default KeyIndexView keyIndex() {
+            throw new UnsupportedOperationException("the shard has no key index");
+        }
+
         /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */
         RangeSnapshot range(TopicRanges selected);
 
@@ -650,6 +702,24 @@ public final class Shards implements ShardAccess, AutoCloseable {
         /** Returns false if a partition is not cached, which implies that it has no open transaction. */
         default boolean isCached(Uuid topicId, int storedAs) {
             return true;
+        }
+
+        /** Returns whether this broker leads the shard, and knows everything that earlier leaders committed. */
+        default boolean isSettledLeader() {
+            return committedLog(Long.MAX_VALUE, null).isPresent();
+        }
+
+        /**
+         * Returns whether every batch that the leader accepted under an earlier key placement is committed. The caller
+         * must have found the placement in this broker's metadata.
+         */
+        default boolean hasCommittedBefore(Uuid topicId, KeyPlacement placement) {
+            return true;
+        }
+
+        /** Returns the first offset of each transaction that holds back a partition's last stable offset, by producer id. */
+        default Map<Long, Long> undecided(Uuid topicId, int storedAs) {
+            return Map.of();
         }
 
         /** Returns all partitions of the shard that an open transaction blocks. */

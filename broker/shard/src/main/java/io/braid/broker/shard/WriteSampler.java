@@ -42,7 +42,10 @@ final class WriteSampler {
         for (int i = 0; i < appends.size(); i++) {
             PartitionAppend append = appends.get(i);
             ByteBuffer batch = append.batch();
-            if (append.error() == Errors.NONE && !append.isMoved() && batch.remaining() >= BatchHeader.SIZE) {
+            if (append.error() == Errors.NONE
+                    && !append.awaitsKey()
+                    && !append.isMoved()
+                    && batch.remaining() >= BatchHeader.SIZE) {
                 add(
                         append.topicId(),
                         append.partition(),

@@ -1,6 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.log.entry.EntryBatch;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.BatchWriter;
 import io.braid.protocol.records.RecordStream;
@@ -20,8 +21,8 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * @param keyAndValueBytes the size of the key and the value, including their lengths
  */
 record LargeRecord(int offsetDelta, int keyAndValueBytes, int headerCount, int headerBytes) {
-    /** Records above this size are streamed. Each reader thread may hold one smaller record on the heap. */
-    static final int MIN_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
+    /** Records above this size are streamed. Smaller ones are streamed while the budget for decompression has no room for them. */
+    static final int MIN_BYTES = (int) Math.min(64 << 20, MemoryShare.DECOMPRESSION.bytes() / 16);
 
     /** Measures the current record, because its new length depends on the header count at its end. */
     static LargeRecord measure(RecordStream record, SourceHeaders source) throws IOException {

@@ -4,6 +4,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.log.read.ExpectedBatches;
+import io.braid.protocol.memory.MemoryShare;
 import java.lang.ref.SoftReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,7 @@ public final class TopicNames {
     private SoftReference<Known> known = new SoftReference<>(null);
 
     public TopicNames() {
-        this(Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 16));
+        this(MemoryShare.TOPIC_NAMES.bytes());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -168,13 +169,15 @@ final class ViewPass implements LogOrderReader.Sink {
                     continue;
                 }
                 int length = record.remaining();
-                if (length <= LargeRecord.MIN_BYTES) {
-                    if (decompressed.length < length) {
-                        decompressed = new byte[Math.max(FIRST_BUFFER_BYTES, length)];
-                    }
-                    record.read(decompressed, length);
-                    if (!add(record.offsetDelta(), record.timestamp(), decompressed, 0, length)) {
-                        return false;
+                if (length <= LargeRecord.MIN_BYTES && Decompression.tryReserve(length)) {
+                    try {
+                        byte[] bytes = buffer(length);
+                        record.read(bytes, length);
+                        if (!add(record.offsetDelta(), record.timestamp(), bytes, 0, length)) {
+                            return false;
+                        }
+                    } finally {
+                        Decompression.release(length);
                     }
                 } else if (packer.isEmpty()) {
                     large = LargeRecord.measure(record, headers);
@@ -192,6 +195,17 @@ final class ViewPass implements LogOrderReader.Sink {
         selection.onFound(offset, offset);
         nextOffset = offset + 1;
         return false; // a large record ends the response
+    }
+
+    /** Returns a buffer for a record. The pass keeps only one that is too small to count against the budget. */
+    private byte[] buffer(int length) {
+        if (length > Decompression.UNCOUNTED_BYTES) {
+            return new byte[length];
+        }
+        if (decompressed.length < length) {
+            decompressed = new byte[Math.max(FIRST_BUFFER_BYTES, length)];
+        }
+        return decompressed;
     }
 
     private boolean isWanted(int offsetDelta) {

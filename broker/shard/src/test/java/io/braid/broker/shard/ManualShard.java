@@ -15,6 +15,7 @@ import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.LogListener;
+import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
@@ -85,7 +86,8 @@ final class ManualShard implements AutoCloseable {
                         transactionLimit,
                         counters,
                         () -> moves,
-                        reads::add));
+                        reads::add,
+                        () -> KeyIndexPolicy.NONE));
         thread.add(host);
     }
 

@@ -344,6 +344,26 @@ class ShardsReplicationTest {
     }
 
     @Test
+    void onlyALaterCommitConfirmsTheLeader() throws Exception {
+        long timeoutMs = TwoBrokers.TIMEOUT_S * 1000;
+        brokers.replicateUntil(brokers.append(TestBatches.plain(0, 3, 2)));
+        CompletableFuture<Boolean> idle = brokers.leader.confirmLeader(brokers.shard, timeoutMs);
+        CompletableFuture<Boolean> behind = brokers.leader.confirmLeader(brokers.shard, timeoutMs);
+        brokers.leader.drain();
+        assertThat(idle).isNotDone();
+        brokers.replicateUntil(behind);
+        assertThat(List.of(idle.get(), behind.get())).containsOnly(true);
+
+        brokers.controller.apply(new Command.FenceBroker(brokers.leaderId(), brokers.brokerEpochs[brokers.leaderId()]));
+        brokers.follower.apply(brokers.controller.image());
+        CompletableFuture<Boolean> replaced = brokers.leader.confirmLeader(brokers.shard, timeoutMs);
+        brokers.leader.drain();
+        assertThat(replaced).isNotDone();
+        brokers.leader.apply(brokers.controller.image());
+        assertThat(replaced.get()).isFalse();
+    }
+
+    @Test
     void canceledLeadershipTransferAppendsHeldBatchesInOrder() throws Exception {
         brokers.follower.drain();
         CountDownLatch requested = new CountDownLatch(1);

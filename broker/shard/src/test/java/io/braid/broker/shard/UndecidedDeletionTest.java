@@ -9,6 +9,7 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,7 @@ class UndecidedDeletionTest {
                     brokers.leader,
                     (broker, api, request, timeout) -> CompletableFuture.failedFuture(new AssertionError(request)),
                     this::nowMs,
+                    MemoryShare.EMPTY_TOPICS::bytes,
                     true)) {
                 // A round reads the clock at most twice, so the round of the decision has ended after three reads.
                 TwoBrokers.WAIT.until(() -> {

@@ -21,6 +21,7 @@ import io.braid.log.config.LogFormats;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -32,7 +33,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +117,23 @@ class ViewReadsTest {
         assertStable(arriving.switched(0, 3), afterPlain, 2);
         abort();
         assertThat(countRecords(snapshot())).isEqualTo(4);
+    }
+
+    @Test
+    void recordsAreStreamedOneByOneWhileTheBudgetForDecompressionIsFull() throws Exception {
+        SimpleRecord large = new SimpleRecord(1, null, new byte[Decompression.UNCOUNTED_BYTES]);
+        ByteBuffer batch = MemoryRecords.withRecords(Compression.gzip().build(), large, large)
+                .buffer();
+        write(new PartitionAppend(TestBatches.TOPIC, 0, batch, 2, -1));
+        assertThat(countRecords(snapshot())).isEqualTo(2);
+
+        int budget = Math.toIntExact(Decompression.BUDGET_BYTES);
+        TwoBrokers.WAIT.until(() -> Decompression.tryReserve(budget));
+        try {
+            assertThat(countRecords(snapshot())).isEqualTo(1);
+        } finally {
+            Decompression.release(budget);
+        }
     }
 
     private void assertStable(Relocation relocation, long offset, int records) throws Exception {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
@@ -77,8 +78,12 @@ abstract class ArchiveBenchmark extends PerfCommand {
         long free = Files.getFileStore(data).getUsableSpace();
         require(
                 bytes < (double) free,
-                "the run needs %.0f GB, but %s has %.0f GB free; reduce its size or set --data"
-                        .formatted(bytes / GB, data, free / GB));
+                String.format(
+                        Locale.ROOT,
+                        "the run needs %.0f GB, but %s has %.0f GB free; reduce its size or set --data",
+                        bytes / GB,
+                        data,
+                        free / GB));
     }
 
     /** Runs a measurement on new nodes, which it must start. Only a failed run leaves files: the nodes' logs. */

@@ -7,6 +7,7 @@ import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
@@ -88,7 +89,7 @@ final class ReplaceCommand extends ArchiveBenchmark {
                         Thread.sleep(ArchiveNodes.POLL_MS);
                     }
                 });
-        log("in sync after %.1f s".formatted(seconds));
+        log(String.format(Locale.ROOT, "in sync after %.1f s", seconds));
         String mode = withStore ? "archive" : "local";
         line.put(mode + "Seconds", seconds)
                 .put(mode + "StartSeconds", startSeconds)

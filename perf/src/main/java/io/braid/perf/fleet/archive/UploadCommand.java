@@ -12,6 +12,7 @@ import io.braid.perf.nodes.TimeLimit.StepFailed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -82,8 +83,10 @@ final class UploadCommand extends ArchiveBenchmark {
                     topics,
                     LARGE_RECORD_BYTES,
                     records,
-                    sent -> new ProgressLines(err(), "archive: writing records,", () -> "%,d of %,d"
-                            .formatted(sent.getAsLong(), records)));
+                    sent -> new ProgressLines(
+                            err(),
+                            "archive: writing records,",
+                            () -> String.format(Locale.ROOT, "%,d of %,d", sent.getAsLong(), records)));
             return records * LARGE_RECORD_BYTES;
         };
     }
@@ -109,7 +112,7 @@ final class UploadCommand extends ArchiveBenchmark {
         long written = writes.run(bytes);
         settle(nodes, withStore);
         double result = window.stop().brokerCpuSeconds() * GB / written;
-        log("%.2f CPU seconds per GB".formatted(result));
+        log(String.format(Locale.ROOT, "%.2f CPU seconds per GB", result));
         return new Cost(
                 result,
                 (uploadSeconds(pids) - uploadBefore) * GB / written,

@@ -1,6 +1,10 @@
 package io.braid.broker.produce.codec;
 
+import io.braid.protocol.memory.MemoryShare;
+import io.braid.protocol.memory.Parallelism;
 import io.braid.protocol.records.Decompression;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -8,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -15,20 +20,20 @@ import org.xerial.snappy.SnappyError;
 
 /**
  * An output buffer and a context for each codec, all created on first use. The process shares a fixed number of
- * decompressors, whose buffers total at most 1/32 of the heap size. The static methods are thread-safe and never wait.
+ * decompressors, whose buffers fit into one share of direct memory. The static methods are thread-safe and never wait.
  *
  * <p>The event loop decompresses requests of up to 64 KiB itself, unless a batch expands beyond 256 KiB or 32 times
  * its size. This path only accepts batches. One that is larger, unusual or invalid is streamed through the codecs of
  * kafka-clients, as in a consumer.
  */
 public final class BatchDecompressor {
-    private static final long BUDGET_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final long BUDGET_BYTES = MemoryShare.DECOMPRESSED_BATCHES.bytes();
 
     /** The largest decompressed size that fits. */
     public static final int MAX_BYTES = (int) Math.min(2 << 20, BUDGET_BYTES / 4);
 
     private static final List<BatchDecompressor> ALL = Stream.generate(BatchDecompressor::new)
-            .limit(Math.min(2L * Runtime.getRuntime().availableProcessors(), BUDGET_BYTES / MAX_BYTES))
+            .limit(Math.min(2L * Parallelism.ofProcess().threads(), BUDGET_BYTES / MAX_BYTES))
             .toList();
 
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -63,6 +68,28 @@ public final class BatchDecompressor {
             }
         }
         return Optional.empty();
+    }
+
+    /** Like {@link #read}, for data on the heap. Returns whether the reader was called and has succeeded. */
+    public static boolean readCopy(CompressionType codec, ByteBuffer data, int maxBytes, Consumer<ByteBuffer> reader) {
+        if (data.remaining() > Math.min(maxBytes, MAX_BYTES)) {
+            return false;
+        }
+        ByteBuf copy;
+        try {
+            copy = PooledByteBufAllocator.DEFAULT.directBuffer(data.remaining());
+        } catch (OutOfMemoryError e) {
+            return false; // A stream needs no direct memory.
+        }
+        try {
+            return read(codec, copy.writeBytes(data.duplicate()).nioBuffer(), maxBytes, records -> {
+                        reader.accept(records);
+                        return true;
+                    })
+                    .isPresent();
+        } finally {
+            copy.release();
+        }
     }
 
     private boolean decompress(CompressionType codec, ByteBuffer data, int maxBytes) throws IOException {

@@ -124,6 +124,9 @@ final class BackupAttempt {
             if (!restore.isRunning() && !before.restores().all().contains(restore)) {
                 throw new IOException("the restore " + restore.name() + " ended during the cut");
             }
+            if (restore.isReplacing() && !hasSameStagedTopics(restore, after)) {
+                throw new IOException("the restore " + restore.name() + " replaced topics during the cut");
+            }
         }
         for (MirrorLink link : after.mirrorLinks()) {
             if (!before.mirrorLink(link.id())
@@ -133,6 +136,13 @@ final class BackupAttempt {
                 throw new IOException("the mirror link " + link.name() + " is promoting topics");
             }
         }
+    }
+
+    /** Otherwise, the snapshots may lack records that the metadata declares complete. */
+    private boolean hasSameStagedTopics(Restore restore, ClusterImage after) {
+        return before.restores().get(restore.id()).filter(Restore::isReplacing).isPresent()
+                && before.topicNames(restore.stagedPrefix(), "").size()
+                        == after.topicNames(restore.stagedPrefix(), "").size();
     }
 
     /** The snapshots may lack the last records of a partition's new home, or still have those of a released copy. */

@@ -49,7 +49,8 @@ record ClaimHistory(ClusterImage image) {
                 broker,
                 term(),
                 runs(broker).stream().findFirst().map(Claim::generation).orElse(0L) + 1,
-                run);
+                run,
+                0);
     }
 
     /** Returns the command that records a claim. It removes only older claims, so it does no harm if it is applied late. */

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  *       its copy stops before its first write and does not disturb the original.
  *   <li>A running broker that loses the race claims once more. Braid cannot know which side the operator wants, so
  *       both stop, well within the sweeper's grace period.
+ *   <li>Most renewals replace the claim's object, because each deletion leaves a marker in a versioned bucket, and those
+ *       markers slow the listing. Release 0.4.0 reads only the objects' names, so this requires a newer level.
  *   <li>The check wraps the store, so it covers sweeps, point expiry, removed archives and any future deleter.
  * </ul>
  *
@@ -69,6 +71,8 @@ public final class FencedStore extends InterceptingStore {
 
     private long run; // guarded by this
     private long announcedTerm = -1; // guarded by this
+    /** This process's last claim, or null if the store may lack it. Guarded by this. */
+    private Claim stored;
 
     /**
      * The reason why the store must not be changed until the next term.
@@ -228,7 +232,9 @@ public final class FencedStore extends InterceptingStore {
         store.delete(claims.stream()
                 .filter(old -> old.term() < claim.term()
                         || (old.broker() == broker && old.generation() < claim.generation() - 1))
-                .map(old -> prefix + old.name())
+                .map(Claim::objectName)
+                .filter(name -> !name.equals(claim.objectName()))
+                .map(name -> prefix + name)
                 .toList());
     }
 
@@ -244,11 +250,16 @@ public final class FencedStore extends InterceptingStore {
     private Claim claim(boolean adopting) throws StoreException {
         ClaimHistory history = history();
         Claim claim = history.next(broker, run);
+        if (stored != null && history.image().metadataVersion() >= MetadataVersion.CLAIM_RENEWALS) {
+            claim = claim.after(stored);
+        }
+        stored = null; // A failed request may still arrive, and must not overwrite a later renewal.
         commit(history.add(claim, url));
         if (!adopting) {
             requireMounted();
         }
-        store.put(history.prefix() + claim.name(), Content.of(new byte[0]));
+        store.put(history.prefix() + claim.objectName(), Content.of(new byte[claim.renewals()]));
+        stored = claim;
         if (isDirectory() && !history.hasUsedDirectory()) {
             commit(history.useDirectory());
         }
@@ -293,7 +304,7 @@ public final class FencedStore extends InterceptingStore {
                 .map(claim -> new Conflict(
                         history.term(),
                         "another copy of this cluster, such as one started from a disk snapshot, has written "
-                                + history.prefix() + claim.name()
+                                + history.prefix() + claim.objectName()
                                 + ", so this copy no longer changes the store; stop the unwanted copy, and run"
                                 + " braid storage adopt on the other if it reports this too",
                         claim.term() == claimedTerm));
@@ -313,7 +324,7 @@ public final class FencedStore extends InterceptingStore {
         String prefix = history().prefix();
         List<Claim> claims = new ArrayList<>();
         store.list(prefix, object -> Claim.parse(object.key().substring(prefix.length()))
-                .ifPresent(claims::add));
+                .ifPresent(first -> claims.add(first.renewed(object.size()))));
         return claims;
     }
 

@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.internals.Topic;
 
-/** Restores the groups' offsets of new topics, or all offsets that lost shards have stored. Blocks. */
+/**
+ * Restores the groups' offsets of new topics, or all offsets that lost shards have stored. Blocks.
+ *
+ * @param replaced whether to restore the offsets of the topics that have replaced others, or those of the remaining topics
+ */
 record OffsetRestore(
         RestoreNode node,
         OpenPoint point,
         TopicSelection selection,
         PointCommits commits,
         RestoreSender sender,
-        RestoreReport report) {
+        RestoreReport report,
+        boolean replaced) {
     private static final int PAGE = 500;
-    private static final int HEAP_SHARE = 32;
 
     /** Returns the point's shards whose offsets a restore reads. */
     static List<Integer> shards(TopicSelection selection) {
@@ -32,6 +36,14 @@ record OffsetRestore(
     }
 
     void run(int shardId) throws IOException {
+        try {
+            run(shardId, node.offsetHeap().take());
+        } finally {
+            node.offsetHeap().release();
+        }
+    }
+
+    private void run(int shardId, long maxBytes) throws IOException {
         TopicImage offsets =
                 point.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).orElseThrow();
         OffsetReplay replay = new OffsetReplay(
@@ -39,7 +51,7 @@ record OffsetRestore(
                         .topic(id)
                         .filter(topic -> selection.spec().scope().contains(topic.name()))
                         .isPresent(),
-                Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+                maxBytes);
         try (PointShard shard = PointShard.open(node, point, shardId)) {
             do {
                 shard.replay(offsets, replay::replay);
@@ -55,9 +67,13 @@ record OffsetRestore(
     }
 
     private Optional<GroupOffset> translate(OffsetCommitted saved) {
+        TopicImage source = point.image().topic(saved.topicId()).orElseThrow();
+        if (selection.staged(source).isPresent() != replaced) {
+            return Optional.empty();
+        }
         Optional<TopicImage> target = selection.spec().inPlace()
                 ? selection.live().topic(saved.topicId())
-                : selection.receiver(point.image().topic(saved.topicId()).orElseThrow(), saved.partition());
+                : selection.target(source, saved.partition());
         return target.filter(topic -> !topic.isMirrored() && saved.offset().offset() >= 0)
                 .map(topic -> new GroupOffset(
                         saved.groupId(),

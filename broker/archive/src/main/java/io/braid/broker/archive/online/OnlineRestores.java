@@ -37,7 +37,8 @@ public final class OnlineRestores implements Component {
         this.authorizer = authorizer;
         this.requestThread =
                 node.runtime().pool("braid-restore-request", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS));
-        this.writes = new RestoreWrites(node, new MirrorShardAccess(shards), groups);
+        this.writes =
+                new RestoreWrites(node, new MirrorShardAccess(shards), groups, new StagedReads(node.runtime(), shards));
         this.driver = new RestoreDriver(writes, peers);
     }
 
@@ -77,5 +78,6 @@ public final class OnlineRestores implements Component {
     public void close() {
         requestThread.shutdown();
         driver.close();
+        writes.staged().close();
     }
 }

@@ -7,7 +7,6 @@ import io.braid.image.BrokerImage;
 import io.braid.image.Restore;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.MeteredStore;
-import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -124,11 +123,10 @@ final class RestoreDriver implements AutoCloseable {
                 cancel(restore);
                 return;
             }
-            node.hold(restore);
             new RestoreAttempt(
                             node,
                             restore,
-                            point.isPresent() ? point.get() : load(restore),
+                            () -> point.isPresent() ? point.get() : load(restore),
                             new RestoreSender(writes, peers, restore.id(), thread::isShutdown))
                     .run();
             LOG.info("event=restore_finished restore={}", restore.name());
@@ -147,13 +145,7 @@ final class RestoreDriver implements AutoCloseable {
     /** Frees the partitions even while the store is down. */
     private void cancel(Restore restore) throws IOException {
         new RestoredTopics(node).delete(restore);
-        String error = "";
-        try {
-            node.release(restore);
-        } catch (StoreException e) {
-            error = "the store is unavailable, so the point is still held; run braid backup release "
-                    + RestoreNode.holdName(restore);
-        }
+        String error = node.tryRelease(restore);
         node.submit(
                 new Command.AlterRestore(restore.with(Restore.Phase.CANCELED, restore.progress(), error), node.id()));
         LOG.info("event=restore_canceled restore={}", restore.name());

@@ -38,12 +38,23 @@ record RestoreHandler<Q extends ApiMessage>(Authorizer authorizer, Executor thre
 
     private RestoresResponse run(RestoreAccess access, Q request) {
         try {
-            return new RestoresResponse(request.apiKey(), operation.run(access, request));
+            return new RestoresResponse(
+                    request.apiKey(),
+                    operation.run(access, request).stream()
+                            .map(RestoreHandler::forClients)
+                            .toList());
         } catch (IOException e) {
             return new RestoresResponse(request.apiKey(), Errors.KAFKA_STORAGE_ERROR, RestoreNode.reason(e));
         } catch (ApiException e) {
             return new RestoresResponse(request.apiKey(), Errors.forException(e), RestoreNode.reason(e));
         }
+    }
+
+    /** The command line of release 0.4.0 rejects the phases of a replacement. */
+    private static Restore forClients(Restore restore) {
+        return restore.isReplacing()
+                ? restore.with(Restore.Phase.COPYING, restore.progress(), restore.error())
+                : restore;
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
+import io.braid.protocol.memory.HeapLoan;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
  * The parts of a broker that restores use.
  *
  * @param reservedBytes the disk space that downloads must leave free
+ * @param offsetHeap the memory for the group offsets of the one restore that runs at a time
  */
 public record RestoreNode(
         NodeConfig config,
@@ -40,6 +43,7 @@ public record RestoreNode(
         TopicSettingsCache settings,
         LogDirectories logs,
         long reservedBytes,
+        HeapLoan offsetHeap,
         Backups backups) {
     static final String SCRATCH_DIRECTORY = "restore-scratch";
 
@@ -74,7 +78,18 @@ public record RestoreNode(
         holds().release(holdName(restore));
     }
 
-    static String holdName(Restore restore) {
+    /** Like {@link #release}, but returns the problem and its fix if the store is unavailable, or else "". */
+    String tryRelease(Restore restore) throws IOException {
+        try {
+            release(restore);
+            return "";
+        } catch (StoreException e) {
+            return "the store is unavailable, so the point is still held; run braid backup release "
+                    + holdName(restore);
+        }
+    }
+
+    private static String holdName(Restore restore) {
         return "restore-" + restore.name();
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.archive.online;
 
+import io.braid.broker.archive.point.Damage;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoints;
@@ -12,6 +13,7 @@ import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
@@ -40,7 +42,7 @@ final class RestorePlanner {
         return node.image().restores().all().stream()
                 .filter(restore -> restore.spec().equals(spec) && (point.isEmpty() || point.equals(restore.point())))
                 .filter(restore -> switch (restore.phase()) {
-                    case CREATING, COPYING -> true;
+                    case CREATING, COPYING, SWAPPING, FILLING -> true;
                     case DONE ->
                         new RestoredTopics(node).createdBy(restore).count()
                                 >= Math.max(1, restore.progress().topics());
@@ -73,8 +75,30 @@ final class RestorePlanner {
         }
         selection.sources().filter(source -> !selection.skips(source)).forEach(source -> check(selection, source));
         new RestoredTopics(node).validate(selection);
+        List<String> warnings = checkDamage(point.point().id(), selection);
         return Optional.of(new Plan(
-                select(point, RestoreProgress.planned(all - skipped, skipped)).restore(), point));
+                select(point, RestoreProgress.planned(all - skipped, skipped, warnings))
+                        .restore(),
+                point));
+    }
+
+    /**
+     * Rejects a replacement from shards with known damage. Other restores get a warning, because a damaged object may
+     * hold none of their records, and they are the only way to find out.
+     */
+    private List<String> checkDamage(PointId point, TopicSelection selection) throws IOException {
+        Set<Integer> needed = selection.shardsOf(source -> !selection.skips(source));
+        needed.addAll(OffsetRestore.shards(selection));
+        Optional<String> damage = Damage.marked(store, points.index(), point).stream()
+                .filter(key -> PointId.shardOf(key).stream().allMatch(needed::contains))
+                .findFirst()
+                .map(key -> "restore point " + point.name() + " is damaged: " + key + " is missing or corrupt");
+        if (damage.isPresent() && selection.sources().anyMatch(selection::needsStaging)) {
+            throw new InvalidRequestException(damage.get()
+                    + "; choose another with --point, try a copy with --to, or run braid backup verify after a repair");
+        }
+        return damage.map(problem -> problem + ", so the restore may get stuck").stream()
+                .toList();
     }
 
     private static void check(TopicSelection selection, TopicImage source) {

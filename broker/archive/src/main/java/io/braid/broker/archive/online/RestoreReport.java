@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Counts the work of an attempt, stores the totals in the metadata, and renews the point's hold. Owned by the driver's thread; blocks. */
 final class RestoreReport {
@@ -16,7 +17,7 @@ final class RestoreReport {
     private static final int MAX_MESSAGE_LENGTH = 600;
 
     private final RestoreNode node;
-    private final OpenPoint point;
+    private final LongSupplier downloadedBytes;
     private final List<String> examples = new ArrayList<>();
     private Restore restore;
     private long storedNs;
@@ -29,13 +30,22 @@ final class RestoreReport {
     private long groupOffsets;
     private long omissions;
 
-    RestoreReport(RestoreNode node, Restore restore, OpenPoint point) {
+    RestoreReport(RestoreNode node, Restore restore, LongSupplier downloadedBytes) {
         this.node = node;
         this.restore = restore;
-        this.point = point;
+        this.downloadedBytes = downloadedBytes;
         this.storedNs = node.runtime().nowNs();
         this.renewedNs = node.runtime().nowNs();
-        onTopics(restore.progress().topics(), restore.progress().skippedTopics());
+        RestoreProgress stored = restore.progress();
+        onTopics(stored.topics(), stored.skippedTopics());
+        if (restore.phase() == Restore.Phase.FILLING) { // No later attempt repeats the work that these totals count.
+            shards = stored.shards();
+            shardsDone = stored.shardsDone();
+            copiedBytes = stored.copiedBytes();
+            groupOffsets = stored.groupOffsets();
+            omissions = stored.omissions();
+            examples.addAll(stored.examples());
+        }
     }
 
     void onTopics(int wanted, int skipped) {
@@ -87,21 +97,25 @@ final class RestoreReport {
         }
     }
 
-    /** Fails if the restore was canceled or has another driver. */
+    /** Advances the restore to at least this phase. Fails if the restore was canceled or has another driver. */
     void store(Restore.Phase phase) throws IOException {
+        store(phase, "");
+    }
+
+    void store(Restore.Phase phase, String error) throws IOException {
         restore = restore.with(
-                phase,
+                phase.compareTo(restore.phase()) > 0 ? phase : restore.phase(),
                 new RestoreProgress(
                         topics,
                         skippedTopics,
                         shardsDone,
                         shards,
                         copiedBytes,
-                        point.downloadedBytes(),
+                        downloadedBytes.getAsLong(),
                         groupOffsets,
                         omissions,
                         examples),
-                "");
+                error);
         node.submit(new Command.AlterRestore(restore, node.id()));
         storedNs = node.runtime().nowNs();
     }

@@ -7,6 +7,7 @@ import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
+import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
 import java.io.IOException;
 import java.util.Optional;
@@ -73,6 +74,9 @@ record RestoreRequests(RestoreNode node, RestoreDriver driver) {
             if (restore.phase() == Restore.Phase.DONE) {
                 throw new InvalidRequestException("the restore has finished; to undo it, delete its topics");
             }
+            if (restore.isReplacing()) {
+                return stopSwapping(restore);
+            }
             return restore.isRunning() ? change(restore, Restore.Phase.CANCELING) : restore;
         }
         access.require(AclOperation.ALTER_CONFIGS, restore.spec().targetScope());
@@ -83,6 +87,20 @@ record RestoreRequests(RestoreNode node, RestoreDriver driver) {
         }
         new RestoredTopics(node).resumeRetention(restore);
         return restore;
+    }
+
+    /** Keeps the topics that are not replaced yet, and completes the others, whose predecessors are already deleted. */
+    private Restore stopSwapping(Restore restore) throws IOException {
+        if (restore.phase() == Restore.Phase.FILLING || restore.error().isEmpty()) {
+            throw new InvalidRequestException(
+                    "the restore has all records and is already replacing topics; wait for it, or delete the new topics");
+        }
+        RestoreProgress progress = restore.spec().groups()
+                ? restore.progress()
+                        .withOmission(
+                                "the restore was canceled, so groups may lack their offsets in the replaced topics")
+                : restore.progress();
+        return change(restore.with(restore.phase(), progress, ""), Restore.Phase.FILLING);
     }
 
     private Restore change(Restore restore, Restore.Phase phase) throws IOException {

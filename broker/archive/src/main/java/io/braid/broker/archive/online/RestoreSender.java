@@ -5,6 +5,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.RestoreWriteRequest;
 import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteRequest.GroupOffset;
+import io.braid.broker.peer.RestoreWriteRequest.Read;
 import io.braid.broker.peer.RestoreWriteResponse;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.broker.replication.PeerCalls;
@@ -13,6 +14,7 @@ import io.braid.image.Restore;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.utils.Utils;
 
@@ -74,10 +77,8 @@ final class RestoreSender {
         IdentityHashMap<Chunk, Position> positions = new IdentityHashMap<>();
         send(
                 chunks,
-                (image, chunk) -> image.topic(chunk.topicId())
-                        .map(topic -> leader(image, topic, chunk.partition()))
-                        .orElse(node.id()),
-                some -> request(some, List.of()),
+                (image, chunk) -> leader(image, chunk.topicId(), chunk.partition()),
+                some -> request(some, List.of(), List.of()),
                 (some, response) -> {
                     for (int i = 0; i < some.size(); i++) {
                         positions.put(some.get(i), response.positions().get(i));
@@ -92,8 +93,26 @@ final class RestoreSender {
                 (image, offset) -> image.topic(Topic.GROUP_METADATA_TOPIC_NAME)
                         .map(topic -> leader(image, topic, CoordinatorTopic.partitionOf(offset.groupId(), topic)))
                         .orElse(node.id()),
-                some -> request(List.of(), some),
+                some -> request(List.of(), some, List.of()),
                 (some, response) -> response.omissions().forEach(omissions));
+    }
+
+    /** Reads partitions of one shard. Returns their batches in order, of which at least the first are not empty. */
+    List<ByteBuffer> read(List<Read> reads) throws IOException {
+        List<ByteBuffer> batches = new ArrayList<>();
+        Read first = reads.get(0);
+        send(
+                reads,
+                (image, read) -> leader(image, first.topicId(), first.partition()),
+                some -> request(List.of(), List.of(), some),
+                (some, response) -> response.batches().forEach(bytes -> batches.add(ByteBuffer.wrap(bytes))));
+        return batches;
+    }
+
+    private int leader(ClusterImage image, Uuid topicId, int partition) {
+        return image.topic(topicId)
+                .map(topic -> leader(image, topic, partition))
+                .orElse(node.id());
     }
 
     private int leader(ClusterImage image, TopicImage topic, int partition) {
@@ -102,9 +121,9 @@ final class RestoreSender {
         return shard.leader();
     }
 
-    private RestoreWriteRequest request(List<Chunk> chunks, List<GroupOffset> offsets) {
+    private RestoreWriteRequest request(List<Chunk> chunks, List<GroupOffset> offsets, List<Read> reads) {
         return new RestoreWriteRequest(
-                node.image().clusterId(), restoreId, node.image().version(), chunks, offsets);
+                node.image().clusterId(), restoreId, node.image().version(), chunks, offsets, reads);
     }
 
     private <T> void send(
@@ -142,7 +161,7 @@ final class RestoreSender {
     private CompletableFuture<RestoreWriteResponse> send(int broker, RestoreWriteRequest request) {
         if (broker == ShardImage.NO_LEADER) {
             return CompletableFuture.completedFuture(
-                    new RestoreWriteResponse("a shard has no leader; see braid health", List.of(), List.of()));
+                    RestoreWrites.failed(new IOException("a shard has no leader; see braid health")));
         }
         return broker == node.id()
                 ? local.apply(request)

@@ -32,8 +32,8 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
-/** Applies a restore's batches and offsets on their leader or coordinator. Thread-safe, and never blocks. */
-record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinator groups) {
+/** Applies a restore's batches, offsets and reads on their leader or coordinator. Thread-safe, and never blocks. */
+record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinator groups, StagedReads staged) {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final long IMAGE_TIMEOUT_MS = 5_000;
 
@@ -52,18 +52,26 @@ record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinato
                                                     && image.clusterId().equals(request.clusterId()))
                                             .orElseThrow(() -> new InvalidRequestException(
                                                     "the restore is not running on broker " + node.id()));
-                                    return append(image, restore, request.chunks())
-                                            .thenCombine(
-                                                    commit(request.offsets()),
-                                                    (positions, omissions) ->
-                                                            new RestoreWriteResponse("", positions, omissions));
+                                    return apply(image, restore, request);
                                 }),
                         TIMEOUT)
                 .exceptionally(RestoreWrites::failed);
     }
 
+    private CompletableFuture<RestoreWriteResponse> apply(
+            ClusterImage image, Restore restore, RestoreWriteRequest request) {
+        if (!request.reads().isEmpty()) {
+            return staged.read(image, restore, request.reads())
+                    .thenApply(batches -> new RestoreWriteResponse("", List.of(), List.of(), batches));
+        }
+        return append(image, restore, request.chunks())
+                .thenCombine(
+                        commit(request.offsets()),
+                        (positions, omissions) -> new RestoreWriteResponse("", positions, omissions, List.of()));
+    }
+
     static RestoreWriteResponse failed(Throwable failure) {
-        return new RestoreWriteResponse(RestoreNode.reason(failure), List.of(), List.of());
+        return new RestoreWriteResponse(RestoreNode.reason(failure), List.of(), List.of(), List.of());
     }
 
     private CompletableFuture<List<Position>> append(ClusterImage image, Restore restore, List<Chunk> chunks) {

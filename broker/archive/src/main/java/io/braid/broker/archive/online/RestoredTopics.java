@@ -5,6 +5,7 @@ import io.braid.broker.config.TopicKeys;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.controller.RestoreDecisions;
@@ -22,6 +23,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -49,30 +52,50 @@ record RestoredTopics(RestoreNode node) {
         }
     }
 
-    /** Throws if the controller would reject a page of the topics. */
+    /** Throws if the controller would reject the creation or the swap of a page of the topics. */
     void validate(TopicSelection selection) throws IOException {
         inPages(selection.sources().filter(selection::creates), page -> {
-            CommandResult result = RestoreDecisions.preview(creation(selection, page), selection.live());
-            if (!result.ok()) {
-                throw result.error().exception(result.message());
+            List<TopicImage> replacing =
+                    page.stream().filter(selection::needsStaging).toList();
+            for (var command : List.of(creation(selection, page), replacement(selection, replacing, List.of()))) {
+                CommandResult result = RestoreDecisions.preview(command, selection.live());
+                if (!result.ok()) {
+                    throw result.error().exception(result.message());
+                }
             }
         });
     }
 
+    /** Creates the topics whose names are free, and a staged topic for each one that replaces another. */
     void create(TopicSelection selection) throws IOException {
-        inPages(selection.sources().filter(selection::creates), page -> {
-            boolean created;
+        submit(selection, TopicSelection::creates, this::creation);
+    }
+
+    /** Deletes the live topics whose successors are staged, and creates those successors without records. */
+    void swap(TopicSelection selection) throws IOException {
+        submit(selection, (now, source) -> now.targetOf(source) == TopicSelection.Target.STAGED, this::swapping);
+    }
+
+    private void submit(
+            TopicSelection selection,
+            BiPredicate<TopicSelection, TopicImage> isDue,
+            BiFunction<TopicSelection, List<TopicImage>, Command> commandOf)
+            throws IOException {
+        inPages(selection.sources().filter(source -> isDue.test(selection, source)), page -> {
+            boolean applied;
             do {
-                created = tryCreate(new TopicSelection(selection.restore(), selection.saved(), node.image()), page);
-            } while (!created);
+                TopicSelection now = new TopicSelection(selection.restore(), selection.saved(), node.image());
+                applied = trySubmit(commandOf.apply(
+                        now,
+                        page.stream().filter(source -> isDue.test(now, source)).toList()));
+            } while (!applied);
         });
     }
 
     /** Returns false if a client has just taken one of the names. */
-    private boolean tryCreate(TopicSelection current, List<TopicImage> sources) throws IOException {
+    private boolean trySubmit(Command command) throws IOException {
         try {
-            node.submit(
-                    creation(current, sources.stream().filter(current::creates).toList()));
+            node.submit(command);
             return true;
         } catch (TopicExistsException e) {
             return false;
@@ -80,16 +103,74 @@ record RestoredTopics(RestoreNode node) {
     }
 
     private Command.CreateRestoredTopics creation(TopicSelection selection, List<TopicImage> sources) {
-        List<Uuid> replaced = sources.stream()
-                .flatMap(source -> selection.live().topic(selection.targetName(source)).stream())
-                .map(TopicImage::id)
-                .toList();
-        List<NewTopic> topics =
-                sources.stream().map(source -> newTopic(selection, source)).toList();
+        return command(
+                selection.restore(),
+                Stream.empty(),
+                sources.stream()
+                        .map(source -> selection.needsStaging(source)
+                                ? stagedTopic(selection, source)
+                                : newTopic(selection, source)));
+    }
+
+    /** Spares a topic that was created during the restore, because the operator has asked to delete only its predecessor. */
+    private Command.CreateRestoredTopics swapping(TopicSelection selection, List<TopicImage> sources) {
+        List<TopicImage> replacing = new ArrayList<>();
+        List<TopicImage> discarded = new ArrayList<>();
+        for (TopicImage source : sources) {
+            TopicImage staged = selection.staged(source).orElseThrow();
+            if (occupant(selection, source).stream()
+                    .allMatch(live -> staged.name().equals(stagedName(selection, live)))) {
+                replacing.add(source);
+            } else {
+                discarded.add(staged);
+            }
+        }
+        return replacement(selection, replacing, discarded);
+    }
+
+    private Command.CreateRestoredTopics replacement(
+            TopicSelection selection, List<TopicImage> sources, List<TopicImage> discarded) {
+        return command(
+                selection.restore(),
+                Stream.concat(
+                        sources.stream().flatMap(source -> occupant(selection, source).stream()), discarded.stream()),
+                sources.stream().map(source -> newTopic(selection, source)));
+    }
+
+    private Command.CreateRestoredTopics command(
+            Restore restore, Stream<TopicImage> deleted, Stream<NewTopic> created) {
         return new Command.CreateRestoredTopics(
-                selection.restore().id(),
-                replaced,
-                new Command.CreateTopics(topics, AdminHandlers.poolPolicy(node.config()), false));
+                restore.id(),
+                deleted.map(TopicImage::id).toList(),
+                new Command.CreateTopics(created.toList(), AdminHandlers.poolPolicy(node.config()), false));
+    }
+
+    private static Optional<TopicImage> occupant(TopicSelection selection, TopicImage source) {
+        return selection.live().topic(selection.targetName(source));
+    }
+
+    private static String stagedName(TopicSelection selection, TopicImage replaced) {
+        return selection.restore().stagedPrefix() + replaced.id();
+    }
+
+    /** An internal topic is hidden from views, patterns and links. That of a view stays empty, and only marks its swap as due. */
+    private NewTopic stagedTopic(TopicSelection selection, TopicImage source) {
+        NewTopic topic = newTopic(selection, source);
+        if (selection.live().metadataVersion() < MetadataVersion.STAGED_RESTORES) {
+            throw new InvalidRequestException("replacing the topic " + topic.name() + " requires metadata.version "
+                    + MetadataVersion.STAGED_RESTORES + "; run braid features upgrade, or restore with --to");
+        }
+        Configs settings = source.isView()
+                ? Configs.EMPTY
+                : selection.live().prefixRules().settings(topic.name(), topic.configs());
+        return new NewTopic(
+                selection.restore().twinOf(topic.id()),
+                stagedName(selection, occupant(selection, source).orElseThrow()),
+                source.isView() ? 1 : topic.partitionCount(),
+                topic.replicationFactor(),
+                true,
+                false,
+                settings);
     }
 
     private NewTopic newTopic(TopicSelection selection, TopicImage source) {
@@ -174,14 +255,23 @@ record RestoredTopics(RestoreNode node) {
     /** Deletes the topics that a restore has created. No client has written to them. */
     void delete(Restore restore) throws IOException {
         inPages(
-                createdBy(restore),
+                Stream.concat(createdBy(restore), staged(restore)),
                 page -> node.submit(new Command.DeleteTopics(page.stream()
                         .map(topic -> Command.TopicRef.of(topic.id()))
                         .toList())));
     }
 
+    /** Deletes the staged topics, which clients cannot delete at this point. */
+    void deleteStaged(Restore restore) throws IOException {
+        inPages(staged(restore), page -> node.submit(command(restore, page.stream(), Stream.empty())));
+    }
+
     Stream<TopicImage> createdBy(Restore restore) {
-        return inScope(restore).filter(restore::created);
+        return inScope(restore).filter(topic -> restore.created(topic) && !topic.isStaged());
+    }
+
+    Stream<TopicImage> staged(Restore restore) {
+        return node.image().topicsWithPrefix(restore.stagedPrefix()).stream().filter(restore::created);
     }
 
     private Stream<TopicImage> inScope(Restore restore) {

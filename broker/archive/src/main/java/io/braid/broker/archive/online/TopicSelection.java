@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -26,6 +27,8 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
         FREE,
         /** The restore writes to the topic. */
         OWN,
+        /** The restore writes to a staged topic, and has not taken the name yet. */
+        STAGED,
         /** The topic was never deleted, or an earlier restore has brought it back. */
         PRESENT,
         /** An unrelated topic has the name, for example one that a producer created after the deletion. */
@@ -53,7 +56,9 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
     private boolean isInShards(TopicImage source, int partition) {
         return live.topic(source.id())
                 .map(now -> isRefillable(now) && spec().hasShard(now.shardOf(partition)))
-                .orElseGet(() -> live.topic(restore.idFor(source)).isPresent());
+                .orElseGet(() -> live.topic(restore.idFor(source))
+                        .or(() -> staged(source))
+                        .isPresent());
     }
 
     private static boolean isRefillable(TopicImage topic) {
@@ -84,11 +89,14 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
 
     Target targetOf(TopicImage source) {
         TopicImage now = live.topic(targetName(source)).orElse(null);
+        if (now != null && now.id().equals(targetId(source))) {
+            return Target.OWN;
+        }
+        if (staged(source).isPresent()) {
+            return Target.STAGED;
+        }
         if (now == null) {
             return Target.FREE;
-        }
-        if (now.id().equals(targetId(source))) {
-            return Target.OWN;
         }
         boolean present = spec().renames()
                 ? finished()
@@ -121,24 +129,46 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
     }
 
     boolean creates(TopicImage source) {
-        Target target = targetOf(source);
-        return target == Target.FREE
-                || (target == Target.CONFLICT && spec().onConflict() == RestoreSpec.OnConflict.REPLACE);
+        return targetOf(source) == Target.FREE || needsStaging(source);
     }
 
-    /** Returns the topic that receives a partition of any topic in the point, if the partition is restored. */
+    /** Returns whether a source replaces a live topic, and has no staged topic yet. */
+    boolean needsStaging(TopicImage source) {
+        return spec().onConflict() == RestoreSpec.OnConflict.REPLACE && targetOf(source) == Target.CONFLICT;
+    }
+
+    /** Returns the topic that holds a source's records until the new topic has all of them. */
+    Optional<TopicImage> staged(TopicImage source) {
+        return spec().onConflict() == RestoreSpec.OnConflict.REPLACE
+                ? live.topic(restore.twinOf(restore.idFor(source)))
+                : Optional.empty();
+    }
+
+    /** Returns the restored topic for a partition of any topic in the point, if the partition is restored. */
+    Optional<TopicImage> target(TopicImage source, int partition) {
+        return live.topic(targetId(source)).filter(target -> restores(source, target, partition));
+    }
+
+    /** Like {@link #target}, but prefers the staged topic, because that receives the point's records. */
     Optional<TopicImage> receiver(TopicImage source, int partition) {
-        return live.topic(targetId(source))
-                .filter(target -> restore.covers(target, partition)
-                        && (spec().shards().isEmpty() || isInShards(source, partition)));
+        return staged(source)
+                .filter(staged -> restores(source, staged, partition))
+                .or(() -> target(source, partition));
     }
 
-    /** Returns the point's shards that hold the records. */
+    private boolean restores(TopicImage source, TopicImage target, int partition) {
+        return restore.covers(target, partition) && (spec().shards().isEmpty() || isInShards(source, partition));
+    }
+
+    /** Returns the point's shards that hold the records of the topics that the restore has created. */
     SortedSet<Integer> sourceShards() {
+        return shardsOf(source -> targetOf(source) == Target.OWN || targetOf(source) == Target.STAGED);
+    }
+
+    SortedSet<Integer> shardsOf(Predicate<TopicImage> wanted) {
         SortedSet<Integer> shards = new TreeSet<>();
-        sources()
-                .filter(source -> !source.isView() && targetOf(source) == Target.OWN)
-                .forEach(source -> partitions(source).forEach(partition -> shards.add(source.shardOf(partition))));
+        sources().filter(source -> !source.isView() && wanted.test(source)).forEach(source -> partitions(source)
+                .forEach(partition -> shards.add(source.shardOf(partition))));
         return shards;
     }
 }

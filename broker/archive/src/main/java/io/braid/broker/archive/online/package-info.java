@@ -9,6 +9,11 @@
  * OFFSET_NOT_AVAILABLE. OffsetFetch returns UNSTABLE_OFFSET_COMMIT until the groups' offsets are stored. The shard
  * itself rejects producers, with NOT_ENOUGH_REPLICAS, which keeps their first batches in order.
  *
+ * <p>A restore that replaces a live topic first fills an internal, <em>staged</em> topic, whose name contains the live
+ * topic's id. When all selected topics are complete, it passes the point of no return: one command deletes the live topic
+ * and creates the new one, and {@code StagedCopy} fills that without the object store. A rename would save this copy, but
+ * the views, queues and scans that follow a shard's log would already have passed the records.
+ *
  * <p>The driver ends open transactions. A point can have a commit decision without all its markers, so the driver
  * replays the point's {@code __transaction_state} ({@code PendingCommits}) when it meets an open transaction.
  *

@@ -94,19 +94,25 @@ public final class Damage {
     public static Set<String> suspects(ObjectStore store, PointIndex index) throws StoreException {
         Set<String> keys = new HashSet<>();
         for (PointId id : index.all()) {
-            try {
-                if (index.has(id.damagedKey())) {
-                    new String(store.get(id.damagedKey(), MAX_BYTES), StandardCharsets.UTF_8)
-                            .lines()
-                            .forEach(keys::add);
-                }
-            } catch (StoreException e) {
-                if (!e.concernsOneObject()) {
-                    throw e;
-                }
-            }
+            keys.addAll(marked(store, index, id));
         }
         return keys;
+    }
+
+    /** Returns the keys that the latest check of a point has saved. */
+    public static List<String> marked(ObjectStore store, PointIndex index, PointId id) throws StoreException {
+        try {
+            return index.has(id.damagedKey())
+                    ? new String(store.get(id.damagedKey(), MAX_BYTES), StandardCharsets.UTF_8)
+                            .lines()
+                            .toList()
+                    : List.of();
+        } catch (StoreException e) {
+            if (!e.concernsOneObject()) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     /** Names the first few objects. */

@@ -37,6 +37,8 @@ public record Pack(List<Part> parts) {
         PartOutput output = new PartOutput(store, key);
         try (DataOutputStream out = new DataOutputStream(new ZstdOutputStreamNoFinalizer(output, LEVEL))) {
             source.writeTo(out);
+        } catch (LinkageError e) {
+            throw zstdMissing(e);
         }
         output.putPart();
         return new Pack(List.copyOf(output.parts));
@@ -44,8 +46,17 @@ public record Pack(List<Part> parts) {
 
     /** Returns the uncompressed content. */
     DataInputStream open(ObjectStore store, String key) throws IOException {
-        return new DataInputStream(
-                new ZstdInputStreamNoFinalizer(new ChunkedInput(parts.size(), index -> part(store, key, index))));
+        try {
+            return new DataInputStream(
+                    new ZstdInputStreamNoFinalizer(new ChunkedInput(parts.size(), index -> part(store, key, index))));
+        } catch (LinkageError e) {
+            throw zstdMissing(e);
+        }
+    }
+
+    /** Converts the error, which would stop the node. */
+    private static IOException zstdMissing(LinkageError cause) {
+        return new IOException("cannot load the zstd library: " + cause, cause);
     }
 
     /** Downloads and verifies a part. */

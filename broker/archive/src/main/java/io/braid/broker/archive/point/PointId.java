@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,12 +20,14 @@ public record PointId(String clusterId, String name) {
             DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern NAME = Pattern.compile("\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{6}");
     private static final Pattern INDEX_KEY = Pattern.compile("([^/]+)/backups/index/([^/.]+)\\.[^/]+");
+    private static final Pattern SHARD_KEY = Pattern.compile("/shard(?:s/|-)(\\d{1,10})");
 
     public static PointId create(NodeRuntime runtime, String clusterId, long nowMs) {
         return new PointId(
                 clusterId,
                 TIME.format(Instant.ofEpochMilli(nowMs))
-                        + String.format("-%06x", runtime.fastRandom().nextInt(1 << 24)));
+                        + String.format(
+                                Locale.ROOT, "-%06x", runtime.fastRandom().nextInt(1 << 24)));
     }
 
     /** Returns the id, or empty if the name has another form. */
@@ -41,6 +44,12 @@ public record PointId(String clusterId, String name) {
     public static Optional<PointId> ofIndexKey(String key) {
         Matcher match = INDEX_KEY.matcher(key);
         return match.matches() ? parse(match.group(1), match.group(2)) : Optional.empty();
+    }
+
+    /** Returns the shard whose archive or pack has a key, or empty for any other key. */
+    public static OptionalInt shardOf(String key) {
+        Matcher match = SHARD_KEY.matcher(key);
+        return match.find() ? OptionalInt.of((int) Long.parseLong(match.group(1))) : OptionalInt.empty();
     }
 
     public static String indexPrefix(String clusterId) {

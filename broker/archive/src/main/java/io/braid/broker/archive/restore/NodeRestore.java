@@ -54,13 +54,23 @@ public record NodeRestore(
         void report(long doneBytes, long totalBytes);
     }
 
+    /** Runs when the node has all its data, but cannot start yet. */
+    public interface Barrier {
+        void await(RestorePlan plan) throws IOException;
+    }
+
+    public RestorePlan run(String pointName, String clusterId, SortedMap<Integer, String> brokers) throws IOException {
+        return run(pointName, clusterId, brokers, plan -> {});
+    }
+
     /**
      * Restores the node. Blocks.
      *
      * @param pointName the point; "" selects the one that this restore started with, or else the newest
      * @param clusterId the id of the new cluster; "" selects a random one
      */
-    public RestorePlan run(String pointName, String clusterId, SortedMap<Integer, String> brokers) throws IOException {
+    public RestorePlan run(String pointName, String clusterId, SortedMap<Integer, String> brokers, Barrier barrier)
+            throws IOException {
         int nodeId = config.node().nodeId();
         try (RestoreDirectories directories = new RestoreDirectories(config)) {
             Optional<RestorePlan> started = directories.startedPlan();
@@ -76,20 +86,33 @@ public record NodeRestore(
                 plan.requireNotRestored(target, nodeId);
             }
 
-            ClusterImage image = point.image(source.store(), ClusterImage.EMPTY, directories.topicFiles(runtime));
-            MetadataState metadata = RestoredMetadata.of(
-                    plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image, id, brokers);
-            plan.claim(target);
-            directories.begin(plan, runtime, disk);
-            restoreShards(point, plan, metadata.image(), directories);
-            if (config.node().isController()) {
-                directories.writeMetadata(metadata);
+            // Once this node counts as restored, the others may be running, so it must not write to their archive
+            // again.
+            if (directories.areAllMarked(plan) && plan.isRestored(target, nodeId)) {
+                directories.begin(plan, runtime, disk);
+            } else {
+                copy(point, plan, directories);
             }
-            plan.claim(target); // Another node may have stored a different plan at the same time.
-            plan.markRestored(target, nodeId);
+            barrier.await(plan);
             directories.finish(plan);
             return plan;
         }
+    }
+
+    private void copy(RestorePoint point, RestorePlan plan, RestoreDirectories directories) throws IOException {
+        ClusterImage image = point.image(source.store(), ClusterImage.EMPTY, directories.topicFiles(runtime));
+        MetadataState metadata = RestoredMetadata.of(
+                plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image,
+                plan.clusterId(),
+                plan.brokers());
+        plan.claim(target);
+        directories.begin(plan, runtime, disk);
+        restoreShards(point, plan, metadata.image(), directories);
+        if (config.node().isController()) {
+            directories.writeMetadata(metadata);
+        }
+        plan.claim(target); // Another node may have stored a different plan at the same time.
+        plan.markRestored(target, config.node().nodeId());
     }
 
     private RestorePoint choosePoint(String name, String clusterId) throws IOException {

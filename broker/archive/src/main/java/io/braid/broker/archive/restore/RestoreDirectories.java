@@ -51,6 +51,16 @@ public final class RestoreDirectories implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Returns whether the directories hold this node of the cluster, and no unfinished restore. */
+    public static boolean holdNodeOf(String clusterId, NodeConfig config) throws IOException {
+        for (Path path : config.log().directories()) {
+            if (hasIdentity(path, config, clusterId)) {
+                return unfinished(config).isEmpty();
+            }
+        }
+        return false;
+    }
+
     private static Set<Path> paths(NodeConfig config) {
         Set<Path> paths = new LinkedHashSet<>(config.log().directories());
         if (config.node().isController()) {
@@ -68,8 +78,7 @@ public final class RestoreDirectories implements AutoCloseable {
                     URLDecoder.decode(Files.readString(marker.get()), StandardCharsets.UTF_8), marker.get()));
         }
         for (Path path : paths(config)) {
-            boolean resumed =
-                    started.isPresent() && (Files.exists(path.resolve(MARKER)) || hasIdentity(path, started.get()));
+            boolean resumed = started.isPresent() && isMarked(path, started.get());
             if (!resumed && hasData(path)) {
                 throw new IOException(path + " contains the data of a node; restore into empty directories");
             }
@@ -86,19 +95,32 @@ public final class RestoreDirectories implements AutoCloseable {
         return Files.exists(path.resolve(IDENTITY));
     }
 
-    /** Returns whether {@link #finish} was interrupted after this directory. */
-    private boolean hasIdentity(Path path, RestorePlan plan) throws IOException {
+    /** Returns whether no directory was emptied since the restore started. */
+    boolean areAllMarked(RestorePlan plan) throws IOException {
+        for (Path path : paths(config)) {
+            if (!isMarked(path, plan)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A directory has an identity instead of the marker if {@link #finish} was interrupted after it. */
+    private boolean isMarked(Path path, RestorePlan plan) throws IOException {
+        return Files.exists(path.resolve(MARKER)) || hasIdentity(path, config, plan.clusterId());
+    }
+
+    private static boolean hasIdentity(Path path, NodeConfig config, String clusterId) throws IOException {
         Path file = path.resolve(IDENTITY);
         return Files.exists(file)
                 && CheckedProperties.read(file)
-                        .filter(found ->
-                                found.entrySet().containsAll(identity(plan).entrySet()))
+                        .filter(found -> found.entrySet()
+                                .containsAll(identity(config, clusterId).entrySet()))
                         .isPresent();
     }
 
-    private Map<String, String> identity(RestorePlan plan) {
-        return Map.of(
-                "version", "1", "node.id", Integer.toString(config.node().nodeId()), "cluster.id", plan.clusterId());
+    private static Map<String, String> identity(NodeConfig config, String clusterId) {
+        return Map.of("version", "1", "node.id", Integer.toString(config.node().nodeId()), "cluster.id", clusterId);
     }
 
     /** Locks and marks the directories. */
@@ -146,7 +168,7 @@ public final class RestoreDirectories implements AutoCloseable {
     /** Allows the node to start. */
     void finish(RestorePlan plan) throws IOException {
         for (LogDirectory log : logs) {
-            CheckedProperties.write(log.path().resolve(IDENTITY), identity(plan));
+            CheckedProperties.write(log.path().resolve(IDENTITY), identity(config, plan.clusterId()));
         }
         for (Path path : paths(config)) {
             Files.deleteIfExists(path.resolve(MARKER));

@@ -98,10 +98,15 @@ public record RestorePlan(
 
     /** A node that has run must not return to the restore point while its peers and its archive have moved on. */
     void requireNotRestored(ObjectStore target, int nodeId) throws IOException {
-        if (exists(target, nodeKey(nodeId))) {
+        if (isRestored(target, nodeId)) {
             throw new IOException("node " + nodeId + " of cluster " + clusterId
                     + " was already restored; to restore again, choose another --cluster-id");
         }
+    }
+
+    /** Returns whether a node has copied all its data. */
+    public boolean isRestored(ObjectStore target, int nodeId) throws StoreException {
+        return exists(target, nodeKey(nodeId));
     }
 
     void markRestored(ObjectStore target, int nodeId) throws IOException {

@@ -48,6 +48,11 @@ final class DeadlineHttpClient implements SdkHttpClient {
             return expired.await(ms, TimeUnit.MILLISECONDS);
         }
 
+        /** Completes when the deadline has passed or is closed. */
+        CompletableFuture<Void> ended() {
+            return timer;
+        }
+
         private synchronized void watch(ExecutableHttpRequest next) {
             request = next;
             if (expired.getCount() == 0) {
@@ -57,6 +62,7 @@ final class DeadlineHttpClient implements SdkHttpClient {
 
         private synchronized void expire() {
             expired.countDown();
+            timer.complete(null);
             if (request != null) {
                 request.abort();
             }

@@ -28,8 +28,11 @@ record S3Errors(StoreUrl.Bucket bucket, String action, String key) {
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([^']+)'");
     private static final int MAX_DETAIL_CHARS = 600;
 
-    /** Returns whether the failure is throttling, a server error or a failed connection. */
+    /** Returns whether the failure is throttling, a server error, a failed connection or a failed refresh of the credentials. */
     static boolean isTransient(Exception failure) {
+        if (failure instanceof S3Credentials.Unavailable e) {
+            return e.isTransient;
+        }
         if (failure instanceof S3Exception e) {
             return TRANSIENT_STATUSES.contains(e.statusCode())
                     || e.isThrottlingException()
@@ -72,6 +75,15 @@ record S3Errors(StoreUrl.Bucket bucket, String action, String key) {
     StoreException translate(Exception failure) {
         if (failure instanceof S3Exception response && response.awsErrorDetails() != null) {
             return translateResponse(response);
+        }
+        if (failure instanceof S3Credentials.Unavailable e) {
+            String problem = "cannot obtain credentials for " + bucket + " (" + e.getMessage() + ")";
+            return e.isTransient
+                    ? new StoreException(Kind.UNAVAILABLE, problem, e)
+                    : misconfigured(
+                            problem + "; set " + RemoteStorageKeys.S3_ACCESS_KEY + " and "
+                                    + RemoteStorageKeys.S3_SECRET_KEY + ", or give the node an IAM role",
+                            e);
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException) {

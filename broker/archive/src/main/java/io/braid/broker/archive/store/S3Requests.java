@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -26,7 +27,7 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /**
- * Sends requests with a deadline and retries, both of which also cover the response body. The first request creates
+ * Sends requests with a deadline and retries, both of which also cover the credentials and the response body. The first request creates
  * the SDK's client, which takes about a second. Thread-safe.
  *
  * <p>Transient failures are retried until the timeout. After a request has failed in that way, requests get only three
@@ -43,18 +44,29 @@ final class S3Requests implements AutoCloseable {
         T run(S3Client s3) throws IOException;
     }
 
-    private record Clients(S3Client s3, Region region, DeadlineHttpClient http, AwsCredentialsProvider credentials) {}
+    private record Clients(S3Client s3, Region region, DeadlineHttpClient http, S3Credentials credentials) {}
 
     private final StoreUrl.Bucket bucket;
     private final RemoteStorageSettings.S3 settings;
     private final int timeoutMs;
     private final Map<String, String> environment;
+    private final Supplier<AwsCredentialsProvider> provider;
     private volatile boolean outage;
     private Clients clients;
     private boolean closed;
 
     S3Requests(
             StoreUrl.Bucket bucket, RemoteStorageSettings.S3 settings, int timeoutMs, Map<String, String> environment) {
+        this(bucket, settings, timeoutMs, environment, () -> provider(settings));
+    }
+
+    S3Requests(
+            StoreUrl.Bucket bucket,
+            RemoteStorageSettings.S3 settings,
+            int timeoutMs,
+            Map<String, String> environment,
+            Supplier<AwsCredentialsProvider> provider) {
+        this.provider = provider;
         this.bucket = bucket;
         this.settings = settings;
         this.timeoutMs = timeoutMs;
@@ -64,7 +76,6 @@ final class S3Requests implements AutoCloseable {
     /** Sends a request that transfers up to {@code bytes}. {@code action} and {@code key} describe it in errors. */
     <T> T send(String action, String key, long bytes, Attempt<T> attempt) throws StoreException {
         Clients open = clients();
-        requireCredentials(open.credentials());
         long limitMs = timeoutMs + bytes * 1000 / MIN_BYTES_PER_SECOND;
         try (DeadlineHttpClient.Deadline deadline = open.http().start(limitMs)) {
             return retry(attempt, new S3Errors(bucket, action, key), deadline, limitMs);
@@ -83,6 +94,7 @@ final class S3Requests implements AutoCloseable {
         for (int number = 1; ; number++) {
             Clients open = clients();
             try {
+                open.credentials().refresh(deadline);
                 T result = attempt.run(open.s3());
                 outage = false;
                 return result;
@@ -124,18 +136,6 @@ final class S3Requests implements AutoCloseable {
         }
     }
 
-    private void requireCredentials(AwsCredentialsProvider credentials) throws StoreException {
-        try {
-            credentials.resolveCredentials();
-        } catch (RuntimeException e) {
-            throw new StoreException(
-                    Kind.MISCONFIGURED,
-                    "cannot obtain credentials for " + bucket + "; set " + RemoteStorageKeys.S3_ACCESS_KEY + " and "
-                            + RemoteStorageKeys.S3_SECRET_KEY + ", or give the node an IAM role",
-                    e);
-        }
-    }
-
     private synchronized Clients clients() throws StoreException {
         if (closed) {
             throw new StoreException(Kind.UNAVAILABLE, "the client of " + bucket + " is closed");
@@ -144,7 +144,7 @@ final class S3Requests implements AutoCloseable {
             DeadlineHttpClient http = null;
             try {
                 http = new DeadlineHttpClient(new S3Connections(settings, Duration.ofMillis(timeoutMs), environment));
-                clients = create(http, region(), credentials());
+                clients = create(http, region(), new S3Credentials(provider.get()));
             } catch (RuntimeException e) {
                 throw new StoreException(
                         Kind.MISCONFIGURED, "cannot create a client for " + bucket + ": " + e.getMessage(), e);
@@ -157,14 +157,14 @@ final class S3Requests implements AutoCloseable {
         return clients;
     }
 
-    private AwsCredentialsProvider credentials() {
+    private static AwsCredentialsProvider provider(RemoteStorageSettings.S3 settings) {
         return settings.accessKey().isEmpty()
                 ? DefaultCredentialsProvider.builder().build()
                 : StaticCredentialsProvider.create(
                         AwsBasicCredentials.create(settings.accessKey(), settings.secretKey()));
     }
 
-    private Clients create(DeadlineHttpClient http, Region region, AwsCredentialsProvider credentials) {
+    private Clients create(DeadlineHttpClient http, Region region, S3Credentials credentials) {
         S3Client s3 = S3Client.builder()
                 .httpClient(http)
                 .region(region)
@@ -210,7 +210,7 @@ final class S3Requests implements AutoCloseable {
         closed = true;
         if (clients != null) {
             clients.http().close();
-            clients.s3().close();
+            clients.s3().close(); // This also closes the credentials.
             clients = null;
         }
     }

@@ -7,6 +7,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.LocalController;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.MemoryStore;
 import io.braid.log.store.MemoryStore.Fault;
@@ -15,9 +16,11 @@ import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,7 +35,7 @@ class FencedStoreTest {
 
     /** The metadata of one copy of a cluster with two brokers. */
     private final class Cluster implements MetadataSource {
-        final LocalController controller = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 1);
+        final LocalController controller = new LocalController();
         final List<Command> commands = new ArrayList<>();
 
         /** The image that brokers see until their next command, or null for the newest. */
@@ -41,6 +44,12 @@ class FencedStoreTest {
         boolean down;
 
         Cluster() {
+            this(MetadataVersion.LATEST);
+        }
+
+        Cluster(short level) {
+            controller.apply(new Command.CreateCluster("local", level));
+            controller.addBroker(1, "PLAINTEXT", "localhost", 1);
             controller.addBroker(2, "PLAINTEXT", "localhost", 2);
         }
 
@@ -157,8 +166,34 @@ class FencedStoreTest {
         original.down = false;
         passMinute(brokers);
         passMinute(brokers);
-        assertThat(store.keys()).hasSize(4);
+        assertThat(store.keys()).hasSize(2);
         original.image().forEachConfig(config -> assertThat(config.configs()).hasSize(ClaimHistory.MAX_RUNS));
+    }
+
+    @Test
+    void renewalsRarelyDeleteAnObjectButOutdateEverySnapshot() {
+        Set<String> keys = new HashSet<>();
+        FencedStore broker = original.start(1);
+        passMinute(broker);
+        for (int minute = 0; minute < 130; minute++) {
+            Cluster copy = original.snapshot();
+            passMinute(broker);
+            assertFenced(copy.start(2));
+            keys.addAll(store.keys());
+        }
+        assertThat(keys).hasSize(3);
+        assertThat(store.keys()).hasSize(1);
+    }
+
+    @Test
+    void belowLevel16TheNamesAloneShowEachRenewal() throws StoreException {
+        Cluster old = new Cluster(MetadataVersion.STORE_CLAIMS);
+        FencedStore broker = old.start(1);
+        for (int generation = 1; generation <= 3; generation++) {
+            passMinute(broker);
+            assertThat(store.keys().toString()).contains("/1-0-" + generation + "-");
+        }
+        store.list("", object -> assertThat(object.size()).isZero());
     }
 
     @Test
@@ -234,7 +269,9 @@ class FencedStoreTest {
         ClusterImage before = original.image();
         Claim claim = Claim.parse("1-2-3-00000000000000ff").orElseThrow();
         original.controller.apply(new ClaimHistory(before).add(claim, "s3://a"));
-        assertThat(claim).isEqualTo(new Claim(1, 2, 3, 255));
+        assertThat(claim).isEqualTo(new Claim(1, 2, 3, 255, 0));
+        assertThat(claim.renewed(4).name()).isEqualTo("1-2-7-00000000000000ff");
+        assertThat(claim.renewed(4).objectName()).isEqualTo(claim.name());
         assertThat(original.image().config((byte) 120, before.clusterId() + "/writers/1"))
                 .isEqualTo(Map.of("1-2-3-00000000000000ff", "s3://a"));
         assertThat(original.image().changesSince(before).configsChanged()).isFalse();

@@ -6,6 +6,7 @@ import io.braid.broker.pattern.ScanPattern;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
  * topics. Runs on any thread.
  */
 final class RegexResolution implements Computation<GroupRequest> {
-    /** The most names that one expression may copy out of the image, which stores them packed. */
-    private static final long MAX_MATCHES = Runtime.getRuntime().maxMemory() / 512;
+    /** The most names that one expression may copy out of the image, which stores them packed. A copy uses about 64 bytes. */
+    private static final long MAX_MATCHES = MemoryShare.PATTERN_MATCHES.bytes() / 64;
 
     private static final Topics TOO_MANY = new Topics(List.of(), Map.of(), true);
 

@@ -7,6 +7,7 @@ import io.braid.broker.config.Quantities;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,14 @@ public record Call(
         SharedCapacity.Lease memory,
         Supplier<CompletableFuture<ByteArrayInputStream>> content,
         Supplier<CompletableFuture<Void>> longPoll) {
+
+    /** The path variable for a record key, whose value has one character per byte. */
+    static final String KEY = "key";
+
+    /** Returns the bytes of the path variable {@code key}, or empty if the route has none. */
+    public Optional<byte[]> key() {
+        return Optional.ofNullable(path.get(KEY)).map(bytes -> bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
 
     public String path(String variable) {
         return path.get(variable);

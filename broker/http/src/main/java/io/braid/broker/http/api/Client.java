@@ -6,21 +6,31 @@ import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReader;
+import io.braid.protocol.keys.KeyResult;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -81,6 +91,18 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Returns the executor on which the responses arrive. */
     public Executor executor() {
         return threads;
+    }
+
+    /** Starts work on this client's executor if the caller is the event loop, and otherwise immediately. */
+    public <T> CompletableFuture<T> offLoop(Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<Supplier<CompletableFuture<T>>> start = CompletableFuture.completedFuture(work);
+        return connection.eventLoop().inEventLoop()
+                ? start.thenComposeAsync(Supplier::get, threads)
+                : start.thenCompose(Supplier::get);
+    }
+
+    public boolean isClosed() {
+        return connection.closed();
     }
 
     public NodeRuntime runtime() {
@@ -150,14 +172,36 @@ public final class Client implements RequestSender, AutoCloseable {
         Pending pending = new Pending();
         RequestContext context =
                 new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, bytes, pending);
-        connection.eventLoop().execute(() -> {
-            try {
-                gateway.accept(context, broker);
-            } catch (RuntimeException | StackOverflowError e) {
-                pending.future.completeExceptionally(e);
-            }
-        });
+        connection.eventLoop().execute(() -> pending.submit(context, broker));
         return pending.future.thenApplyAsync(type::cast, threads);
+    }
+
+    /**
+     * Reads by key, and retries through leader changes. Must be called on the connection's event loop, where the future
+     * completes too: immediately, if this broker leads the shards and has the records in memory. It fails with a {@link
+     * io.braid.protocol.keys.KeyReadException}, without waiting for a quota or for an index that is being built.
+     */
+    public CompletableFuture<KeyResult> readKeys(KeyQuery query, long timeoutMs) {
+        return KeyReader.read(query, new KeyTransport(), timeoutMs, false);
+    }
+
+    /** Returns the event loop of the HTTP connection. */
+    public Executor eventLoop() {
+        return connection.eventLoop();
+    }
+
+    /**
+     * Sends a request from the event loop, on which the future also completes. It is already complete if this broker
+     * has responded immediately.
+     */
+    public CompletableFuture<ApiMessage> requestOnLoop(ApiMessage request, int version) {
+        Pending pending = new Pending();
+        pending.submit(
+                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, 0, pending),
+                OptionalInt.empty());
+        return pending.future.isDone()
+                ? pending.future
+                : pending.future.whenCompleteAsync((response, failure) -> {}, connection.eventLoop());
     }
 
     /** Returns and resets the throttle time that quotas have imposed on this client. */
@@ -174,13 +218,25 @@ public final class Client implements RequestSender, AutoCloseable {
     private final class Pending implements ReplySink {
         final CompletableFuture<ApiMessage> future = new CompletableFuture<>();
 
+        void submit(RequestContext request, OptionalInt broker) {
+            try {
+                gateway.accept(request, broker);
+            } catch (RuntimeException | StackOverflowError e) {
+                future.completeExceptionally(e);
+            }
+        }
+
         @Override
         public void reply(RequestContext request, ApiMessage response) {
             throttleMs.accumulateAndGet(request.muteMs(), Math::max);
             // The sender of a share fetch always needs the response, to unlock its records.
-            boolean unwanted = connection.closed() && !(response instanceof ShareFetchResponseData);
+            // A read by key ends its future when it finds the connection closed.
+            boolean unwanted = connection.closed()
+                    && !(response instanceof ShareFetchResponseData || response instanceof ReadKeysResponse);
             if (unwanted || !future.complete(response)) {
                 release(response);
+                // The sender may hold a turn that others wait for.
+                future.completeExceptionally(HttpError.of(Errors.REQUEST_TIMED_OUT));
             }
         }
 
@@ -192,6 +248,40 @@ public final class Client implements RequestSender, AutoCloseable {
         @Override
         public void close(RequestContext request, String reason) {
             future.completeExceptionally(HttpError.of(Errors.BROKER_NOT_AVAILABLE, reason));
+        }
+    }
+
+    /** Asks this broker first, because its response names the other leaders. */
+    private final class KeyTransport implements KeyReader.Transport {
+        @Override
+        public List<Integer> guessLeaders(List<byte[]> keys) {
+            return List.of(KeyApis.ANY_BROKER);
+        }
+
+        @Override
+        public CompletableFuture<ReadKeysResponse> send(ReadKeysRequest request) {
+            if (connection.closed()) {
+                return CompletableFuture.failedFuture(HttpError.of(Errors.REQUEST_TIMED_OUT));
+            }
+            Pending pending = new Pending();
+            gateway.accept(
+                    new RequestContext(connection, request.apiKey(), KeyApis.VERSION, CLIENT_ID, request, 0, pending),
+                    OptionalInt.empty());
+            BiFunction<ApiMessage, Throwable, ReadKeysResponse> outcome = (response, failure) ->
+                    failure == null ? (ReadKeysResponse) response : KeyReader.lost(failure.getMessage());
+            return pending.future.isDone()
+                    ? pending.future.handle(outcome)
+                    : pending.future.handleAsync(outcome, connection.eventLoop());
+        }
+
+        @Override
+        public void schedule(long delayMs, Runnable task) {
+            var unused = connection.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public long nowMs() {
+            return runtime().monotonicMs();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.access.Authorizer;
+import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.image.ClusterImage;
@@ -8,6 +9,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,6 +39,19 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
     public TopicImage topic(Call call) {
         String name = call.path("topic");
         return topic(call, name).orElseThrow(() -> missing(name));
+    }
+
+    /** Passes the topic in the path to a handler. Leaves the event loop first if the topic is only on disk. */
+    public <T> CompletableFuture<T> withTopic(Call call, Function<TopicImage, CompletableFuture<T>> handler) {
+        ClusterImage image = image();
+        return !image.hasTopicFiles() || image.isTopicInMemory(call.path("topic"))
+                ? handler.apply(topic(call))
+                : call.client().offLoop(() -> handler.apply(topic(call)));
+    }
+
+    public boolean hasKeyIndex(TopicImage topic) {
+        String setting = image().settings(topic).get(TopicKeys.KEY_INDEX.name());
+        return setting != null && !topic.isView() && TopicKeys.KEY_INDEX.type().parse(setting);
     }
 
     public static HttpError missing(String topic) {

@@ -165,23 +165,27 @@ public final class HttpApi implements HttpService, AutoCloseable {
         }
 
         void start() {
-            var unused = runtime.orTimeout(
-                            CompletableFuture.completedFuture(null).thenComposeAsync(ignored -> route(), threads),
-                            TimeUnit.SECONDS.toMillis(MAX_SECONDS))
+            var unused = runtime.orTimeout(route(), TimeUnit.SECONDS.toMillis(MAX_SECONDS))
                     .thenApply(this::reserve)
                     .exceptionally(this::failed)
                     .thenAccept(this::finish);
         }
 
         private CompletableFuture<Response> route() {
-            String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
-            Router.Match match = router.find(request.method(), path);
-            Query query = forRegistry
-                    ? Query.parseLeniently(request.query())
-                    : Query.parse(request.query(), match.route().parameters());
-            return match.route()
-                    .handler()
-                    .handle(new Call(request, match.path(), query, client, bytes, this::readBody, this::startLongPoll));
+            try {
+                String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
+                Router.Match match = router.find(request.method(), path);
+                Route route = match.route();
+                Query query = forRegistry
+                        ? Query.parseLeniently(request.query())
+                        : Query.parse(request.query(), route.parameters());
+                Call call = new Call(request, match.path(), query, client, bytes, this::readBody, this::startLongPoll);
+                return route.onLoop().test(query) && request.peer().loop().inEventLoop()
+                        ? route.handler().handle(call)
+                        : CompletableFuture.completedFuture(call).thenComposeAsync(route.handler()::handle, threads);
+            } catch (RuntimeException | StackOverflowError e) {
+                return CompletableFuture.failedFuture(e);
+            }
         }
 
         /** Frees the request's slot, so that idle workers cannot lock out acknowledgements and other requests. */

@@ -20,15 +20,14 @@ public final class Query {
     /** Parses a query string. Rejects parameters that are not in {@code known} instead of ignoring them. */
     static Query parse(String text, Set<String> known) {
         Map<String, String> values = new LinkedHashMap<>();
-        UrlDecoding.query(text).forEach((name, given) -> {
+        UrlDecoding.query(text, (name, given) -> {
             if (!known.contains(name)) {
                 throw HttpError.invalid("unknown parameter " + name
                         + (known.isEmpty() ? "" : "; valid parameters: " + String.join(", ", new TreeSet<>(known))));
             }
-            if (given.size() > 1) {
+            if (values.put(name, given) != null) {
                 throw HttpError.invalid("parameter " + name + " is specified more than once");
             }
-            values.put(name, given.get(0));
         });
         return new Query(values);
     }
@@ -36,7 +35,7 @@ public final class Query {
     /** Accepts any parameters, and joins repeated ones with commas. */
     static Query parseLeniently(String text) {
         Map<String, String> values = new LinkedHashMap<>();
-        UrlDecoding.query(text).forEach((name, given) -> values.put(name, String.join(",", given)));
+        UrlDecoding.query(text, (name, given) -> values.merge(name, given, (first, next) -> first + "," + next));
         return new Query(values);
     }
 

@@ -1,17 +1,19 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.http.Response;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * An endpoint of the REST API. Immutable.
  *
  * @param template a path in which {@code {name}} matches any single segment
  * @param parameters the valid query parameters
+ * @param onLoop selects the requests whose handler starts on the listener's event loop, which saves two thread switches. Such a handler must move
+ *     any work that is not small and bounded to the executor of its {@link Client}
  */
-public record Route(String method, String template, Set<String> parameters, Handler handler) {
+public record Route(String method, String template, Set<String> parameters, Handler handler, Predicate<Query> onLoop) {
 
     /** Handles the requests of a route. */
     @FunctionalInterface
@@ -25,6 +27,10 @@ public record Route(String method, String template, Set<String> parameters, Hand
 
     public Route {
         parameters = Set.copyOf(parameters);
+    }
+
+    public Route(String method, String template, Set<String> parameters, Handler handler) {
+        this(method, template, parameters, handler, query -> false);
     }
 
     public static Route get(String template, Handler handler, String... parameters) {
@@ -45,9 +51,5 @@ public record Route(String method, String template, Set<String> parameters, Hand
 
     public static Route delete(String template, Handler handler, String... parameters) {
         return new Route("DELETE", template, Set.of(parameters), handler);
-    }
-
-    List<String> segments() {
-        return List.of(template.split("/", -1));
     }
 }

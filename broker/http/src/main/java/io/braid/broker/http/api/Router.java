@@ -1,17 +1,20 @@
 package io.braid.broker.http.api;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Finds the route of a request. Immutable. */
 public final class Router {
-    private final List<Route> routes;
+    /** The routes by their number of path segments. */
+    private final Map<Integer, List<Template>> templates;
 
     public Router(List<Route> routes) {
-        this.routes = List.copyOf(routes);
+        this.templates = routes.stream().map(Template::new).collect(Collectors.groupingBy(one -> one.segments.length));
     }
 
     /** A matched route, with the decoded values of its path variables. */
@@ -19,22 +22,25 @@ public final class Router {
 
     /** Returns the matching route, or throws a 404 or 405 error. */
     Match find(String method, String path) {
-        List<String> segments = List.of(path.split("/", -1));
+        String[] segments = path.split("/", -1);
         TreeSet<String> methods = new TreeSet<>();
         String wanted = method.equals("HEAD") ? "GET" : method;
-        for (Route route : routes) {
-            if (matches(route.segments(), segments)) {
-                if (route.method().equals(wanted)) {
-                    return new Match(route, variables(route.segments(), segments));
+        for (Template template : templates.getOrDefault(segments.length, List.of())) {
+            if (template.matches(segments)) {
+                if (template.route.method().equals(wanted)) {
+                    return new Match(template.route, template.variables(segments));
                 }
-                methods.add(route.method());
+                methods.add(template.route.method());
             }
         }
         if (methods.isEmpty()) {
             throw new HttpError(
                     HttpResponseStatus.NOT_FOUND,
                     "NOT_FOUND",
-                    "unknown path " + path + "; see /v1/openapi.json for all paths");
+                    "unknown path " + path
+                            + (path.contains("/keys/")
+                                    ? "; write a / in a key as %2F, and post an empty key to /v1/topics/TOPIC/history or /v1/topics/TOPIC/keys"
+                                    : "; see /v1/openapi.json for all paths"));
         }
         throw new HttpError(
                         HttpResponseStatus.METHOD_NOT_ALLOWED,
@@ -43,31 +49,42 @@ public final class Router {
                 .with("allow", String.join(", ", methods));
     }
 
-    private static boolean isVariable(String segment) {
-        return segment.startsWith("{");
-    }
+    private static final class Template {
+        final Route route;
+        final String[] segments;
 
-    private static boolean matches(List<String> template, List<String> segments) {
-        if (template.size() != segments.size()) {
-            return false;
-        }
-        for (int i = 0; i < template.size(); i++) {
-            String expected = template.get(i);
-            if (isVariable(expected) ? segments.get(i).isEmpty() : !expected.equals(segments.get(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
+        /** The name of each segment's variable, or null for a literal segment. */
+        private final String[] names;
 
-    private static Map<String, String> variables(List<String> template, List<String> segments) {
-        Map<String, String> variables = new HashMap<>();
-        for (int i = 0; i < template.size(); i++) {
-            if (isVariable(template.get(i))) {
-                String name = template.get(i).substring(1, template.get(i).length() - 1);
-                variables.put(name, UrlDecoding.pathSegment(segments.get(i)));
-            }
+        Template(Route route) {
+            this.route = route;
+            this.segments = route.template().split("/", -1);
+            this.names = Arrays.stream(segments)
+                    .map(segment -> segment.startsWith("{") ? segment.substring(1, segment.length() - 1) : null)
+                    .toArray(String[]::new);
         }
-        return variables;
+
+        boolean matches(String[] given) {
+            for (int i = given.length - 1; i >= 0; i--) { // templates differ mostly at their end
+                if (names[i] == null ? !segments[i].equals(given[i]) : given[i].isEmpty()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        Map<String, String> variables(String[] given) {
+            Map<String, String> variables = new HashMap<>();
+            for (int i = 0; i < names.length; i++) {
+                if (names[i] != null) {
+                    variables.put(
+                            names[i],
+                            names[i].equals(Call.KEY)
+                                    ? UrlDecoding.pathBytes(given[i])
+                                    : UrlDecoding.pathSegment(given[i]));
+                }
+            }
+            return variables;
+        }
     }
 }

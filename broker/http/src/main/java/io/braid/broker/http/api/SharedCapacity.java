@@ -73,7 +73,11 @@ public final class SharedCapacity {
         /** Changes the size, or throws an {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
-                long more = Math.max(0, counted(wanted) - counted(size));
+                long more = counted(wanted) - counted(size);
+                if (more <= 0) {
+                    force(wanted);
+                    return;
+                }
                 Optional<HttpError> rejection = check(more);
                 if (rejection.isPresent()) {
                     throw rejection.get();
@@ -96,6 +100,9 @@ public final class SharedCapacity {
                 }
                 long change = counted(wanted) - counted(size);
                 size = wanted;
+                if (change == 0) {
+                    return;
+                }
                 used += change;
                 pool.adjust(user, change);
                 if (byUser.merge(user, change, Long::sum) == 0) {
@@ -109,9 +116,6 @@ public final class SharedCapacity {
         }
 
         private Optional<HttpError> check(long more) {
-            if (more <= 0) {
-                return Optional.empty();
-            }
             long held = byUser.getOrDefault(user, 0L);
             long share = total * HttpLimits.USER_PERCENT / 100;
             boolean anonymous = user.equals(Principal.ANONYMOUS);

@@ -6,10 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.CharacterCodingException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 
 /**
  * Decodes query strings and path segments. Netty would silently replace invalid UTF-8, so this class has Netty decode
@@ -19,25 +16,37 @@ final class UrlDecoding {
     private UrlDecoding() {}
 
     /** Decodes a query string, in which {@code +} is a space and only {@code &} separates parameters. */
-    static Map<String, List<String>> query(String encoded) {
-        // Netty would drop a leading = from a name, and everything after a #.
-        String uri = "?" + encoded.replace("#", "%23").replaceAll("(^|&)=", "$1%3D");
-        Map<String, List<String>> parameters = new LinkedHashMap<>();
-        decode(uri, bytes -> new QueryStringDecoder(bytes, ISO_8859_1, true, Integer.MAX_VALUE, true).parameters())
-                .forEach((name, values) -> parameters.put(
-                        utf8(name), values.stream().map(UrlDecoding::utf8).toList()));
-        return parameters;
+    static void query(String encoded, BiConsumer<String, String> parameters) {
+        for (String parameter : encoded.split("&", -1)) {
+            int equals = parameter.indexOf('=', 1); // a name is never empty
+            if (equals >= 0) {
+                parameters.accept(
+                        component(parameter.substring(0, equals)), component(parameter.substring(equals + 1)));
+            } else if (!parameter.isEmpty()) {
+                parameters.accept(component(parameter), "");
+            }
+        }
     }
 
     /** Decodes a path segment, in which {@code +} is a literal character. */
     static String pathSegment(String encoded) {
-        return utf8(
-                decode(encoded.replace("+", "%2B"), bytes -> QueryStringDecoder.decodeComponent(bytes, ISO_8859_1)));
+        return component(encoded.replace("+", "%2B"));
     }
 
-    private static <T> T decode(String encoded, Function<String, T> decoder) {
+    /** Decodes a path segment to one character per byte, because the bytes need not be UTF-8. */
+    static String pathBytes(String encoded) {
+        return encoded.indexOf('%') < 0 ? encoded : latin1(encoded.replace("+", "%2B"));
+    }
+
+    private static String component(String encoded) {
+        return encoded.indexOf('%') < 0
+                ? encoded.replace('+', ' ')
+                : utf8(latin1(new String(encoded.getBytes(UTF_8), ISO_8859_1)));
+    }
+
+    private static String latin1(String encoded) {
         try {
-            return decoder.apply(new String(encoded.getBytes(UTF_8), ISO_8859_1));
+            return QueryStringDecoder.decodeComponent(encoded, ISO_8859_1);
         } catch (IllegalArgumentException e) {
             throw HttpError.invalid("the URL has invalid percent-encoding; write a literal % as %25");
         }

@@ -21,7 +21,7 @@ final class PartitionFeed implements EventFeed {
     private boolean outOfRange;
     private int rounds;
 
-    private PartitionFeed(RecordSource source, RecordQuery query, RecordDecoder decoder, Map<Integer, Long> positions) {
+    PartitionFeed(RecordSource source, RecordQuery query, RecordDecoder decoder, Map<Integer, Long> positions) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
@@ -29,8 +29,8 @@ final class PartitionFeed implements EventFeed {
     }
 
     static CompletableFuture<EventFeed> open(RecordSource source, RecordQuery query, RecordDecoder decoder) {
-        return RecordReading.positions(source, query.start(), query.partitions())
-                .thenApply(from -> new PartitionFeed(source, query, decoder, from));
+        return RecordReading.range(source, query.start(), query.partitions())
+                .thenApply(range -> new PartitionFeed(source, query, decoder, range.from()));
     }
 
     @Override

@@ -5,9 +5,9 @@ import io.braid.broker.http.api.HttpError;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Parses and formats a reader's position: the next offset in each partition, such as {@code 0:17,3:5}. Omitted
@@ -50,11 +50,13 @@ final class Positions {
 
     /** Formats positions. The result is never empty, because browsers do not send back an empty event id. */
     static String text(Map<Integer, Long> positions) {
-        String text = positions.entrySet().stream()
-                .filter(position -> position.getValue() > 0)
-                .map(position -> position.getKey() + ":" + position.getValue())
-                .collect(Collectors.joining(","));
-        return text.isEmpty() ? positions.keySet().iterator().next() + ":0" : text;
+        StringJoiner text = new StringJoiner(",");
+        positions.forEach((partition, offset) -> {
+            if (offset > 0) {
+                text.add(partition + ":" + offset);
+            }
+        });
+        return text.length() == 0 ? positions.keySet().iterator().next() + ":0" : text.toString();
     }
 
     static void write(JsonGenerator out, Map<Integer, Long> positions) throws IOException {

@@ -68,22 +68,42 @@ final class RecordDecoder {
         Set<SchemaId> missing =
                 active().map(schemas -> missing(schemas, all, from)).orElse(Set.of());
         if (missing.isEmpty()) {
-            return CompletableFuture.completedFuture(startScan(all));
+            restartClock();
+            return CompletableFuture.completedFuture(all);
         }
         beforeWaiting.accept(
                 all.stream().mapToLong(one -> one.batches().capacity()).sum());
+        return load(missing).thenApply(loaded -> all);
+    }
+
+    /** Loads the schemas of records. Call it on an HTTP thread, where the future also completes. */
+    CompletableFuture<Void> prepare(List<? extends Record> records) {
+        Set<SchemaId> missing = new LinkedHashSet<>();
+        active().ifPresent(schemas -> records.forEach(record -> addMissing(schemas, record, missing)));
+        restartClock();
+        return missing.isEmpty() ? CompletableFuture.completedFuture(null) : load(missing);
+    }
+
+    private CompletableFuture<Void> load(Set<SchemaId> missing) {
         return CompletableFuture.allOf(
                         missing.stream().map(registry.get()::load).toArray(CompletableFuture<?>[]::new))
-                .thenApplyAsync(loaded -> startScan(all), threads);
+                .thenRunAsync(this::restartClock, threads);
+    }
+
+    /** Returns whether any of the records names a schema that this decoder would look up. */
+    boolean decodesAny(List<? extends Record> records) {
+        return isActive()
+                && records.stream()
+                        .anyMatch(record -> encodedKey(record).isPresent()
+                                || encodedValue(record).isPresent());
+    }
+
+    boolean isActive() {
+        return registry.isPresent() && registry.get().isActive();
     }
 
     private Optional<SchemaDecoder> active() {
-        return registry.filter(SchemaDecoder::isActive);
-    }
-
-    private List<Fetched> startScan(List<Fetched> all) {
-        restartClock();
-        return all;
+        return isActive() ? registry : Optional.empty();
     }
 
     /** Starts a new period for {@link #hasTime}, after the caller has yielded its thread. */
@@ -98,11 +118,7 @@ final class RecordDecoder {
                     fetched,
                     from.getOrDefault(fetched.partition(), Long.MAX_VALUE),
                     record -> {
-                        for (Optional<Encoded> data : List.of(encodedValue(record), encodedKey(record))) {
-                            data.map(Encoded::schema)
-                                    .filter(id -> missing.size() < MAX_LOOKUPS && schemas.needsLoading(id))
-                                    .ifPresent(missing::add);
-                        }
+                        addMissing(schemas, record, missing);
                         return missing.size() < MAX_LOOKUPS;
                     },
                     (offset, timestampMs, size) -> {});
@@ -110,9 +126,17 @@ final class RecordDecoder {
         return missing;
     }
 
+    private static void addMissing(SchemaDecoder schemas, Record record, Set<SchemaId> missing) {
+        for (Optional<Encoded> data : List.of(encodedValue(record), encodedKey(record))) {
+            data.map(Encoded::schema)
+                    .filter(id -> missing.size() < MAX_LOOKUPS && schemas.needsLoading(id))
+                    .ifPresent(missing::add);
+        }
+    }
+
     /** Returns whether the scan of the current fetch may continue. The next fetch resumes where it stops. */
     boolean hasTime() {
-        return active().isEmpty() || runtime.nowNs() - scanUntilNs < 0;
+        return !isActive() || runtime.nowNs() - scanUntilNs < 0;
     }
 
     RecordDisplay display() {

@@ -15,6 +15,7 @@ import io.braid.image.ClusterImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +54,15 @@ final class RecordEncoder {
                             (table, failure) -> resolve(call, schemas),
                             call.client().executor());
         }
+    }
+
+    /** Returns whether the request or its topic selects a schema for keys. */
+    static boolean encodesKeys(Call call, ClusterImage image) {
+        return call.query().text("keySchema").isPresent()
+                || call.query().text("keyMessage").isPresent()
+                || (image.schemas().bytes() > 0
+                        && RecordSchemas.requiredId(image, call.path("topic"), RecordPart.KEY)
+                                .isPresent());
     }
 
     private static RecordEncoder resolve(Call call, RecordSchemas schemas) {
@@ -124,8 +134,11 @@ final class RecordEncoder {
             if (encodedBytes > HttpLimits.MAX_BODY_BYTES || spentNs > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
                 throw HttpError.of(
                         Errors.MESSAGE_TOO_LARGE,
-                        "encoding the records needs more than %d bytes or %d s; send fewer in one request"
-                                .formatted(HttpLimits.MAX_BODY_BYTES, MAX_SECONDS));
+                        String.format(
+                                Locale.ROOT,
+                                "encoding the records needs more than %d bytes or %d s; send fewer in one request",
+                                HttpLimits.MAX_BODY_BYTES,
+                                MAX_SECONDS));
             }
             return encoded;
         } catch (SchemaException e) {

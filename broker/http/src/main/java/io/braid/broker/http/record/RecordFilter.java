@@ -51,6 +51,16 @@ final class RecordFilter {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Returns the key, unless the filter has none or only a prefix. */
+    Optional<byte[]> exactKey() {
+        return keyIsPrefix ? Optional.empty() : key;
+    }
+
+    /** Returns whether the filter has no condition other than the key. */
+    boolean isOnlyKey() {
+        return value.isEmpty() && headerName.isEmpty();
+    }
+
     boolean matches(Record record, RecordDecoder decoder) {
         return (headerName.isEmpty() || matchesHeader(record))
                 && (key.isEmpty()

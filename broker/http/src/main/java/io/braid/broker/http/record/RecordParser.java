@@ -58,6 +58,62 @@ public final class RecordParser {
         return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs, encoder).body());
     }
 
+    /** Parses a body whose only field is {@code key}. */
+    static byte[] parseKey(InputStream body, Encoder encoder) {
+        return JsonInput.stream(body, parser -> {
+            RecordParser reader = new RecordParser(parser, 0, encoder);
+            return reader.onlyField("key", ignored -> reader.key("key"));
+        });
+    }
+
+    /** Parses a body whose only field is the array {@code keys}. */
+    static List<byte[]> parseKeys(InputStream body, int max, Encoder encoder) {
+        return JsonInput.stream(body, parser -> {
+            RecordParser reader = new RecordParser(parser, 0, encoder);
+            return reader.onlyField("keys", ignored -> reader.keys(max));
+        });
+    }
+
+    private <T> T onlyField(String name, JsonInput.ObjectReader<T> reader) throws IOException {
+        T value = null;
+        for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+            if (!field.equals(name)) {
+                throw HttpError.invalid("unknown field " + field + "; the body has only " + name);
+            }
+            if (value != null) {
+                throw HttpError.invalid(name + " is specified more than once");
+            }
+            parser.nextToken();
+            value = reader.read(parser);
+        }
+        if (value == null) {
+            throw HttpError.invalid(name + " is missing");
+        }
+        return value;
+    }
+
+    private List<byte[]> keys(int max) throws IOException {
+        List<byte[]> keys = new ArrayList<>();
+        boolean isList = parser.isExpectedStartArrayToken();
+        while (isList && parser.nextToken() != JsonToken.END_ARRAY && keys.size() <= max) {
+            keys.add(key("keys[" + keys.size() + "]"));
+        }
+        if (keys.isEmpty() || keys.size() > max) {
+            throw HttpError.invalid("keys must be an array of 1 to " + max + " keys");
+        }
+        return keys;
+    }
+
+    private byte[] key(String fieldPath) throws IOException {
+        sawBinary = false;
+        byte[] key = bytes(fieldPath);
+        if (key == null) {
+            throw HttpError.invalid(fieldPath + " is null, but records without a key are not indexed");
+        }
+        String path = fieldPath.equals("key") ? "" : fieldPath + ": the ";
+        return sawBinary ? key : encoder.encode(RecordPart.KEY, key, List.of(), path);
+    }
+
     private List<NewRecord> body() throws IOException {
         if (!"records".equals(parser.nextFieldName())) {
             return List.of(record(""));

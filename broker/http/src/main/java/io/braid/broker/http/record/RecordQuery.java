@@ -60,6 +60,8 @@ record RecordQuery(
     private static final int MAX_VALUE_BYTES = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
+    private static final String KEY_CURSOR = "key.";
+
     /** The kind of start position. */
     enum StartKind {
         EARLIEST,
@@ -73,14 +75,17 @@ record RecordQuery(
         /** At the positions that an earlier response returned. */
         POSITIONS,
         /** At the cursor that an earlier scan returned. */
-        CURSOR
+        CURSOR,
+
+        /** At the cursor that an earlier wide read through the key index returned. */
+        KEY_CURSOR
     }
 
     /**
      * The start position of a read.
      *
      * @param number an offset, a timestamp or a record count, depending on the kind
-     * @param positions the offsets for {@link StartKind#POSITIONS}
+     * @param positions the offsets for {@link StartKind#POSITIONS} and {@link StartKind#KEY_CURSOR}
      * @param cursor the position for {@link StartKind#CURSOR}
      * @param fromSource whether the client got its position from the source of a link
      */
@@ -91,6 +96,11 @@ record RecordQuery(
 
         static Start at(StartKind place, long number) {
             return new Start(place, number, Map.of(), ScanCursor.START);
+        }
+
+        /** Returns whether a scan starts over instead of at this position. */
+        boolean repeatsInScan() {
+            return fromSource || !positions.isEmpty();
         }
 
         /** A scan starts over, because its positions in the source's shards have no meaning here. */
@@ -112,6 +122,8 @@ record RecordQuery(
             start = Start.at(StartKind.EARLIEST, 0);
         } else if (ScanCursor.isCursor(from)) {
             start = new Start(StartKind.CURSOR, 0, Map.of(), ScanCursor.parse(TopicTag.strip(from)));
+        } else if (from.startsWith(KEY_CURSOR)) {
+            start = keyStart(TopicTag.strip(from).substring(KEY_CURSOR.length()));
         } else if (last.isPresent()) {
             start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)), ScanCursor.START);
         } else {
@@ -129,9 +141,30 @@ record RecordQuery(
                 query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
     }
 
+    /** Returns whether a query may use the key index, and is short enough to parse on the event loop. */
+    static boolean isShortKeyFilter(Query query) {
+        return query.text("key").isPresent()
+                && query.text("partition", "").length() + query.text("from", "").length() < 256;
+    }
+
+    /** Returns the cursor of a wide read through the key index: a time until it has found offsets, or else those. */
+    static String keyCursor(Map<Integer, Long> positions, long fromMs) {
+        return KEY_CURSOR + (fromMs >= 0 ? "t" + fromMs : positions.isEmpty() ? "" : Positions.text(positions));
+    }
+
+    private static Start keyStart(String cursor) {
+        if (cursor.matches("t[0-9]{1,18}")) {
+            ScanCursor atTime = new ScanCursor(List.of(), Map.of(), Long.parseLong(cursor.substring(1)));
+            return new Start(StartKind.KEY_CURSOR, 0, Map.of(), atTime);
+        }
+        return new Start(StartKind.KEY_CURSOR, 0, Positions.parse(cursor), ScanCursor.START);
+    }
+
     /** Returns whether the read scans shards instead of fetching partitions. */
     boolean scans() {
-        return selection.size() > MAX_PARTITIONS || start.kind() == StartKind.CURSOR;
+        return selection.size() > MAX_PARTITIONS
+                || start.kind() == StartKind.CURSOR
+                || start.kind() == StartKind.KEY_CURSOR;
     }
 
     /** Lists the partitions of a read that does not scan. */

@@ -52,28 +52,23 @@ final class RecordReading {
 
     static CompletableFuture<Response> read(RecordSource source, RecordQuery query, RecordDecoder decoder) {
         RecordReading reading = new RecordReading(source, query, decoder);
-        return reading.begin().thenCompose(merge -> {
-            reading.merge = merge;
+        return range(source, query.start(), query.partitions()).thenCompose(range -> {
+            reading.fromStart = range.fromStart();
+            reading.merge = new RecordMerge(range.from(), range.ends());
             return reading.step();
         });
     }
 
-    private CompletableFuture<RecordMerge> begin() {
-        return source.offsets(query.partitions(), RecordSource.EARLIEST)
-                .thenCompose(starts -> source.offsets(query.partitions(), RecordSource.LATEST)
-                        .thenCompose(ends -> positions(source, query.start(), starts, ends)
-                                .thenApply(from -> {
-                                    fromStart = from.equals(starts);
-                                    return new RecordMerge(from, ends);
-                                })));
-    }
+    /** The offsets between which a read finds records, and whether it starts at the first record of all partitions. */
+    record Range(Map<Integer, Long> from, Map<Integer, Long> ends, boolean fromStart) {}
 
     /** Resolves the start offset of each partition, clamped to the available range. */
-    static CompletableFuture<Map<Integer, Long>> positions(
+    static CompletableFuture<Range> range(
             RecordSource source, RecordQuery.Start start, Collection<Integer> partitions) {
         return source.offsets(partitions, RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
-                        .thenCompose(ends -> positions(source, start, starts, ends)));
+                        .thenCompose(ends -> positions(source, start, starts, ends)
+                                .thenApply(from -> new Range(from, ends, from.equals(starts)))));
     }
 
     private static CompletableFuture<Map<Integer, Long>> positions(

@@ -1,7 +1,6 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -12,15 +11,14 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -34,23 +32,23 @@ public final class RecordRoutes {
     /** The limit for concurrent reads, each of which may use several MiB. */
     private static final int MAX_CONCURRENT_READS = 4;
 
-    /** Larger bodies are parsed one at a time, because a long string temporarily needs several times its size. */
-    private static final int LARGE_BODY_BYTES = 1 << 20;
-
     private final Cluster cluster;
     private final RecordSchemas schemas;
     private final ProducerIdPool writers = new ProducerIdPool();
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
-    private final ConcurrencyLimiter largeBodies = new ConcurrencyLimiter(1);
+    private final RecordBodies bodies;
 
     public RecordRoutes(Cluster cluster, RecordSchemas schemas) {
         this.cluster = cluster;
         this.schemas = schemas;
+        this.bodies = new RecordBodies(schemas);
     }
 
     public List<Route> routes() {
-        return List.of(
-                new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read),
+        List<Route> routes = new ArrayList<>(new KeyRoutes(cluster, schemas, bodies, writers, readings).routes());
+        Collections.addAll(
+                routes,
+                new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read, RecordQuery::isShortKeyFilter),
                 Route.get(
                         RECORDS + "/{partition}/{offset}",
                         this::readOne,
@@ -59,34 +57,44 @@ public final class RecordRoutes {
                         RecordDisplay.PAYLOAD,
                         RecordDecoder.PARAMETER),
                 new Route("POST", RECORDS, RecordEncoder.PARAMETERS, this::write));
+        return routes;
     }
 
     private CompletableFuture<Response> read(Call call) {
-        TopicImage topic = cluster.topic(call);
+        boolean follows = call.request().method().equals("GET")
+                && call.request().header(HttpHeaderNames.ACCEPT).orElse("").contains("text/event-stream");
+        return follows
+                ? call.client().offLoop(() -> follow(call, cluster.topic(call)))
+                : cluster.withTopic(call, topic -> readPage(call, topic));
+    }
+
+    private CompletableFuture<Response> readPage(Call call, TopicImage topic) {
         RecordSource source = new RecordSource(call.client(), topic);
         RecordDecoder decoder = RecordDecoder.of(call, schemas);
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        boolean follows = call.request().method().equals("GET")
-                && call.request()
-                        .header(HttpHeaderNames.ACCEPT)
-                        .filter(types -> types.contains("text/event-stream"))
-                        .isPresent();
-        if (!follows) {
-            if (tag.isStale(call.query().text("from", ""))) {
-                throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
-            }
-            RecordQuery query = RecordQuery.of(
-                    call.query(),
-                    topic,
-                    tag,
-                    Optional.empty(),
-                    call.client().runtime().wallMs());
-            return readings.submit(
-                    call.caller().principal(),
-                    () -> query.scans()
-                            ? ScanReading.read(scanSource(call, topic, query), query, decoder)
-                            : RecordReading.read(source, query, decoder));
+        if (tag.isStale(call.query().text("from", ""))) {
+            throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
         }
+        RecordQuery query = RecordQuery.of(
+                call.query(),
+                topic,
+                tag,
+                Optional.empty(),
+                call.client().runtime().wallMs());
+        return new KeyFilters(call, cluster, source, query, decoder)
+                .page(readings)
+                .thenCompose(page -> page.isPresent()
+                        ? CompletableFuture.completedFuture(page.get())
+                        : readings.submit(call.caller().principal(), () -> call.client()
+                                .offLoop(() -> query.scans()
+                                        ? ScanReading.read(scanSource(call, topic, query), query, decoder)
+                                        : RecordReading.read(source, query, decoder))));
+    }
+
+    private CompletableFuture<Response> follow(Call call, TopicImage topic) {
+        RecordSource source = new RecordSource(call.client(), topic);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas);
+        TopicTag tag = TopicTag.of(topic, cluster.image());
         Optional<String> last =
                 call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
         boolean all = call.query().text("partition", "").isEmpty();
@@ -96,10 +104,14 @@ public final class RecordRoutes {
         }
         RecordQuery query = RecordQuery.of(
                 call.query(), topic, tag, last, call.client().runtime().wallMs());
-        CompletableFuture<EventFeed> opened = query.scans()
-                ? readings.submit(
-                        caller.principal(), () -> ScanFeed.open(scanSource(call, topic, query), query, decoder))
-                : PartitionFeed.open(source, query, decoder);
+        CompletableFuture<EventFeed> opened = new KeyFilters(call, cluster, source, query, decoder)
+                .feed()
+                .thenCompose(indexed -> indexed.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> query.scans()
+                                ? readings.submit(
+                                        caller.principal(),
+                                        () -> ScanFeed.open(scanSource(call, topic, query), query, decoder))
+                                : PartitionFeed.open(source, query, decoder)));
         return opened.thenApply(feed -> RecordEventStream.open(
                 source,
                 call.memory(),
@@ -172,9 +184,11 @@ public final class RecordRoutes {
     private CompletableFuture<Response> write(Call call) {
         String name = call.path("topic");
         cluster.authorize(call, AclOperation.WRITE, name);
-        CompletableFuture<List<NewRecord>> parsed = call.content().get().thenCompose(body -> RecordEncoder.of(
-                        call, schemas)
-                .thenCompose(encoder -> parse(call, body, encoder)));
+        CompletableFuture<List<NewRecord>> parsed = bodies.parse(
+                call,
+                (body, encoder) ->
+                        RecordParser.parse(body, call.client().runtime().wallMs(), encoder::encode),
+                NewRecord::heldBytes);
         return parsed.thenCompose(records -> {
             Preconditions conditions = call.preconditions();
             Optional<TopicImage> topic = cluster.topic(call, name);
@@ -198,20 +212,6 @@ public final class RecordRoutes {
                 ? writing.apply(OptionalLong.of(0)).copiedEnd()
                 : CompletableFuture.completedFuture(-1L);
         return copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, writing).write(created));
-    }
-
-    /** Parses a body, and charges the records to the memory budget in place of the body. */
-    private CompletableFuture<List<NewRecord>> parse(Call call, ByteArrayInputStream body, RecordEncoder encoder) {
-        Supplier<CompletableFuture<List<NewRecord>>> parsing = () -> {
-            List<NewRecord> records =
-                    RecordParser.parse(body, call.client().runtime().wallMs(), encoder::encode);
-            long bytes = records.stream().mapToLong(NewRecord::heldBytes).sum();
-            call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
-            return CompletableFuture.completedFuture(records);
-        };
-        return body.available() > LARGE_BODY_BYTES
-                ? largeBodies.submit(call.caller().principal(), parsing)
-                : parsing.get();
     }
 
     /** Auto-creates the topic under the same conditions as for a Kafka producer. */

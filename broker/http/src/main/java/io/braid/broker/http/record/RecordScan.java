@@ -64,6 +64,7 @@ final class RecordScan {
             if (visible && batch.lastOffset() >= next && isTooLarge(batch, batches, at)) {
                 largeSink.accept(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
             } else if (visible) {
+                Decompression.requireLibrary(batch.compressionType());
                 try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
                     while (records.hasNext()) {
                         Record record = records.next();

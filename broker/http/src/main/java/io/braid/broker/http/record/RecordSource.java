@@ -18,6 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -36,6 +38,11 @@ public final class RecordSource {
     private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
+
+    /** A leader expects a repeated request if retention deletes a segment during a read. */
+    private static final long FIRST_PAUSE_MS = 20;
+
+    private static final long LAST_PAUSE_MS = 320;
 
     static final int MAX_QUOTA_WAIT_MS = 5_000;
 
@@ -112,8 +119,12 @@ public final class RecordSource {
         List<TopicPartition> names = partitions.stream()
                 .map(number -> new TopicPartition(topic.name(), number))
                 .toList();
-        return new PartitionOperations(client)
-                .offsets(names, IsolationLevel.READ_COMMITTED, (name, data) -> query.accept(data))
+        return repeat(
+                        () -> new PartitionOperations(client)
+                                .offsets(names, IsolationLevel.READ_COMMITTED, (name, data) -> query.accept(data)),
+                        found -> found.values().stream()
+                                .anyMatch(one -> one.errorCode() == Errors.OFFSET_NOT_AVAILABLE.code()),
+                        FIRST_PAUSE_MS)
                 .thenApply(found -> {
                     Map<Integer, Long> offsets = new TreeMap<>();
                     found.values().forEach(partition -> {
@@ -134,7 +145,24 @@ public final class RecordSource {
      * @param maxWaitMs the maximum time to wait for the first batch
      */
     CompletableFuture<List<Fetched>> fetch(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
-        return maxWaitMs > 0 ? fetchOnce(positions, maxBytes, maxWaitMs) : fetchWithinQuota(positions, maxBytes, 0);
+        if (maxWaitMs > 0) {
+            return fetchOnce(positions, maxBytes, maxWaitMs);
+        }
+        return repeat(
+                () -> fetchWithinQuota(positions, maxBytes, 0),
+                fetched -> isWithheld(fetched, positions)
+                        || fetched.stream().anyMatch(one -> one.error() == Errors.OFFSET_NOT_AVAILABLE),
+                FIRST_PAUSE_MS);
+    }
+
+    /** Returns the first response that is not transient, or else the last. The pause doubles after each attempt. */
+    private <T> CompletableFuture<T> repeat(
+            Supplier<CompletableFuture<T>> request, Predicate<T> isTransient, long pauseMs) {
+        return request.get()
+                .thenCompose(response -> pauseMs <= LAST_PAUSE_MS && isTransient.test(response)
+                        ? CompletableFuture.runAsync(() -> {}, after(pauseMs))
+                                .thenCompose(waited -> repeat(request, isTransient, 2 * pauseMs))
+                        : CompletableFuture.completedFuture(response));
     }
 
     private CompletableFuture<List<Fetched>> fetchWithinQuota(

@@ -8,6 +8,9 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.json.Json;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyVersion;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,8 +46,9 @@ final class RecordWriting {
     private final Client client;
     private final ProducerIdPool writers;
     private final TopicImage topic;
-    private final TopicTag tag;
+    private final TopicTag tag; // null for an append to a key, whose ETag is the key's version
     private final OptionalLong expectedEnd;
+    private Optional<KeyVersion> expectedVersion = Optional.empty();
     private final List<Written> records = new ArrayList<>();
 
     /** A record and its outcome: an offset or an error. */
@@ -92,6 +96,21 @@ final class RecordWriting {
         return writing;
     }
 
+    /** Prepares a write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
+    static RecordWriting ofKey(
+            Client client,
+            ProducerIdPool writers,
+            TopicImage topic,
+            List<NewRecord> records,
+            Optional<KeyVersion> onlyAt) {
+        RecordWriting writing = of(client, writers, topic, null, records, OptionalLong.empty());
+        writing.expectedVersion = onlyAt;
+        if (!writing.isOnePartition()) {
+            throw HttpError.invalid("the records of a key name different partitions; omit partition");
+        }
+        return writing;
+    }
+
     CompletableFuture<Response> write() {
         return writeFrom(0).thenApply(done -> toResponse());
     }
@@ -113,16 +132,20 @@ final class RecordWriting {
                 });
     }
 
-    /** Chooses the partition as Kafka's producer does. */
+    /** Chooses the key's home, or else the partition that Kafka's producer would. */
     private static int partitionOf(NewRecord record, TopicImage topic, int withoutKey) {
         if (record.partition().isPresent()) {
             Cluster.checkPartition(record.partition().getAsInt(), topic);
             return record.partition().getAsInt();
         }
-        return record.record().key() == null
-                ? withoutKey
-                : BuiltInPartitioner.partitionForKey(
-                        Utils.toArray(record.record().key()), topic.partitionCount());
+        if (record.record().key() == null) {
+            return withoutKey;
+        }
+        byte[] key = Utils.toArray(record.record().key());
+        KeyPlacement placement = topic.keyPlacement();
+        return placement.hasHomes()
+                ? placement.home(key)
+                : BuiltInPartitioner.partitionForKey(key, topic.partitionCount());
     }
 
     /** Sends the records in sequential chunks to preserve their order, and stops at the first error. */
@@ -135,7 +158,8 @@ final class RecordWriting {
         Map<Integer, List<Written>> byPartition = new TreeMap<>();
         while (end < records.size()) {
             Written next = records.get(end);
-            if (end > first && expectedEnd.isEmpty() && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
+            boolean atomic = expectedEnd.isPresent() || expectedVersion.isPresent();
+            if (end > first && !atomic && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
                 break;
             }
             bytes += next.given.sizeBytes();
@@ -182,6 +206,7 @@ final class RecordWriting {
                             writer.next(topic.id(), partition),
                             batch.stream().map(each -> each.given.record()).toArray(SimpleRecord[]::new)));
             expectedEnd.ifPresent(offset -> AppendCondition.add(one, offset));
+            expectedVersion.ifPresent(version -> KeyCondition.add(one, version));
             data.partitionData().add(one);
         });
         ProduceRequestData request = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
@@ -198,6 +223,19 @@ final class RecordWriting {
             if (end.isPresent()) {
                 one.conditionFailed = true;
                 one.error = Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
+                continue;
+            }
+            if (error == KeyCondition.CONFLICT && expectedVersion.isPresent()) {
+                one.conditionFailed = true;
+                one.error = Optional.of(KeyAppend.conflict(
+                        Utils.toArray(one.given.record().key()),
+                        expectedVersion.get(),
+                        KeyCondition.versionIn(response)));
+                continue;
+            }
+            if (error == KeyCondition.UNDECIDED && expectedVersion.isPresent()) { // the message names the partition
+                one.conditionFailed = true;
+                one.error = Optional.of(HttpError.of(error, response.errorMessage()));
                 continue;
             }
             if (error != Errors.NONE) {
@@ -258,9 +296,23 @@ final class RecordWriting {
             out.writeEndArray();
             out.writeEndObject();
         });
-        return rejection.isEmpty() && isOnePartition()
-                ? response.with("etag", tag.etag(records.get(records.size() - 1).offset + 1))
-                : response;
+        Optional<String> etag = rejection.isEmpty() && isOnePartition() ? etag() : Optional.empty();
+        return etag.map(value -> response.with("etag", value)).orElse(response);
+    }
+
+    /** Unless a key is only in its home, only a read or a conditional append can establish its version. */
+    private Optional<String> etag() {
+        long last = records.get(records.size() - 1).offset;
+        if (tag != null) {
+            return Optional.of(tag.etag(last + 1));
+        }
+        KeyPlacement placement = topic.keyPlacement();
+        return expectedVersion
+                .map(version -> version.withOffset(last))
+                .or(() -> placement.isHomeComplete()
+                        ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), last))
+                        : Optional.empty())
+                .map(KeyAppend::etag);
     }
 
     private static void write(JsonGenerator out, Written one) throws IOException {

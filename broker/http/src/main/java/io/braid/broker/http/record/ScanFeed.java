@@ -34,7 +34,7 @@ final class ScanFeed implements EventFeed {
 
     private void restartAt(ScanCursor cursor) {
         progress = new ScanProgress(source.topic(), source.shards(), source.selected(), cursor);
-        if (query.start().fromSource()) {
+        if (query.start().repeatsInScan()) {
             progress.warn(ScanWarning.RECORDS_REPEATED);
         }
         fetcher = new ScanFetcher(source, progress, decoder);

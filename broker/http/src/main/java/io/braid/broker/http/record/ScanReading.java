@@ -26,7 +26,7 @@ final class ScanReading {
         this.fetcher = new ScanFetcher(source, progress, decoder);
         this.page = new RecordPage(query);
         this.start = progress.cursor();
-        if (query.start().fromSource()) {
+        if (query.start().repeatsInScan()) {
             progress.warn(ScanWarning.RECORDS_REPEATED);
         }
     }

@@ -44,7 +44,7 @@ final class ScanStart {
 
     static CompletableFuture<ScanCursor> resolve(ScanSource source, RecordQuery query) {
         return switch (query.start().kind()) {
-            case EARLIEST, CURSOR ->
+            case EARLIEST, CURSOR, KEY_CURSOR ->
                 CompletableFuture.completedFuture(query.start().cursor());
             case LATEST, LAST, TIME -> attempt(source, query, MAX_ATTEMPTS);
             case OFFSET, POSITIONS ->
@@ -183,7 +183,8 @@ final class ScanStart {
         }
         List<Integer> partitions =
                 moved.stream().limit(RecordQuery.MAX_PARTITIONS).boxed().toList();
-        return RecordReading.positions(source.partitions(), query.start(), partitions)
+        return RecordReading.range(source.partitions(), query.start(), partitions)
+                .thenApply(RecordReading.Range::from)
                 .thenApply(offsets -> new ScanCursor(shards, offsets, fromMs));
     }
 }

@@ -85,8 +85,10 @@ record StoredRecord(
      * control character in a header name becomes six bytes.
      */
     StoredRecord orPlaceholder() {
-        long nameChars =
-                headers.stream().mapToLong(header -> header.name().length()).sum();
+        long nameChars = 0;
+        for (Header header : headers) {
+            nameChars += header.name().length();
+        }
         return 2L * heldBytes() + 4 * nameChars > Fetched.MAX_BYTES
                 ? large(partition, offset, timestampMs, sizeBytes)
                 : this;
@@ -94,11 +96,16 @@ record StoredRecord(
 
     /** Returns whether the key, the value or a header value is truncated. */
     boolean isTruncated() {
-        return key.filter(Bytes::truncated).isPresent()
-                || value.filter(Bytes::truncated).isPresent()
-                || headers.stream()
-                        .anyMatch(header ->
-                                header.value().filter(Bytes::truncated).isPresent());
+        for (Header header : headers) {
+            if (isTruncated(header.value())) {
+                return true;
+            }
+        }
+        return isTruncated(key) || isTruncated(value);
+    }
+
+    private static boolean isTruncated(Optional<Bytes> bytes) {
+        return bytes.isPresent() && bytes.get().truncated();
     }
 
     /** Estimates the heap size of the record. */

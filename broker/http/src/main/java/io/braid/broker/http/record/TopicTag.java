@@ -4,7 +4,6 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
@@ -18,7 +17,7 @@ import org.apache.kafka.common.Uuid;
  * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
  */
 record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
-    private static final Pattern TAGGED = Pattern.compile("(.*)@([A-Za-z0-9_-]{22})");
+    private static final Pattern TAGGED = Pattern.compile(".*@[A-Za-z0-9_-]{22}");
 
     static TopicTag of(TopicImage topic, ClusterImage image) {
         return new TopicTag(
@@ -31,12 +30,11 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
 
     /** Returns a position without its topic id. */
     static String strip(String position) {
-        Matcher tagged = TAGGED.matcher(position);
-        return tagged.matches() ? tagged.group(1) : position;
+        return hasTopicId(position) ? position.substring(0, position.lastIndexOf('@')) : position;
     }
 
     static boolean hasTopicId(String position) {
-        return TAGGED.matcher(position).matches();
+        return position.indexOf('@') >= 0 && TAGGED.matcher(position).matches();
     }
 
     /** Whether a position names the id of an unrelated topic. */

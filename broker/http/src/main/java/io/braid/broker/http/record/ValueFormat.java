@@ -56,15 +56,25 @@ enum ValueFormat {
 
     /** Decodes the bytes, or returns empty if they are not printable UTF-8. */
     static Optional<String> text(Bytes bytes) {
-        ByteBuffer left = bytes.retained().duplicate();
+        byte[] copy = new byte[bytes.size()];
+        bytes.retained().get(bytes.retained().position(), copy);
+        boolean ascii = true;
+        for (byte one : copy) {
+            if (one < 0) {
+                ascii = false;
+            } else if ((one < ' ' && one != '\t' && one != '\n' && one != '\r') || one == 0x7f) {
+                return Optional.empty();
+            }
+        }
+        if (ascii) {
+            return Optional.of(new String(copy, StandardCharsets.ISO_8859_1));
+        }
+        ByteBuffer left = ByteBuffer.wrap(copy);
         if (bytes.truncated()) {
             left.limit(endOfCharacters(left));
         }
         try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(left).toString();
-            return text.chars().anyMatch(c -> (c < ' ' && "\t\n\r".indexOf(c) < 0) || c == 0x7f)
-                    ? Optional.empty()
-                    : Optional.of(text);
+            return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(left).toString());
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }
@@ -83,7 +93,7 @@ enum ValueFormat {
         return end;
     }
 
-    private boolean isJson(String text) {
+    boolean isJson(String text) {
         String inner = text.stripLeading();
         if (this == AUTO && !inner.startsWith("{") && !inner.startsWith("[")) {
             return false;

@@ -8,5 +8,8 @@
  *
  * <p>A read of many partitions scans their shards instead: {@code ScanFetcher} fills the lanes of a {@code ScanProgress}
  * from a {@code ScanSource}, for a page ({@code ScanReading}) or a stream ({@code ScanFeed}).
+ *
+ * <p>{@code KeyRoutes} reads and appends by key, and {@code KeyFilters} serves key filters from the same index. Both read
+ * from a {@code KeySource}.
  */
 package io.braid.broker.http.record;

@@ -1,5 +1,6 @@
 package io.braid.broker.http.topic;
 
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -7,6 +8,7 @@ import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.broker.operations.KeyIndexState;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
@@ -15,6 +17,7 @@ import io.braid.protocol.page.TopicSum;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 
@@ -79,16 +82,35 @@ public final class TopicRoutes {
                 ? CompletableFuture.completedFuture(large.ofTopic(call.client(), topic.name()))
                 : StoredSums.ofTopic(call.client(), image, topic.name());
         return Settings.of(call.client(), ConfigResource.Type.TOPIC, topic.name())
-                .thenCombine(stored, (settings, sum) -> toResponse(image, topic, settings, sum));
+                .thenCombine(stored, (settings, sum) -> fields(image, topic, settings, sum))
+                .thenCombine(
+                        keyIndex(call, image, topic), (fields, index) -> Response.json(fields.with("keyIndex", index)));
     }
 
-    private static Response toResponse(
+    private CompletableFuture<Optional<Fields>> keyIndex(Call call, ClusterImage image, TopicImage topic) {
+        if (!cluster.hasKeyIndex(topic)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        List<Integer> running = image.brokers().stream()
+                .filter(one -> !one.fenced())
+                .map(one -> one.id())
+                .toList();
+        return call.client()
+                .runtime()
+                .completeOnTimeout(
+                        KeyIndexState.query(running, call.client()::broker, topic.name()),
+                        KeyIndexState.UNKNOWN,
+                        TimeUnit.SECONDS.toMillis(HttpLimits.MAX_LOOKUP_SECONDS))
+                .thenApply(state -> Optional.of(state.fields()));
+    }
+
+    private static Fields fields(
             ClusterImage image,
             TopicImage topic,
             List<DescribeConfigsResourceResult> settings,
             Optional<TopicSum> stored) {
         Optional<TopicSum> shown = stored.filter(sum -> !topic.isView() && !topic.internal());
-        return Response.json(Fields.of("name", topic.name())
+        return Fields.of("name", topic.name())
                 .with("id", topic.id())
                 .with("partitions", topic.partitionCount())
                 .with(
@@ -98,6 +120,6 @@ public final class TopicRoutes {
                 .withIf(topic.internal(), "internal", true)
                 .with("records", shown.map(TopicSum::records))
                 .with("bytes", shown.map(TopicSum::bytes))
-                .with("settings", settings.stream().map(Settings::fields)));
+                .with("settings", settings.stream().map(Settings::fields));
     }
 }

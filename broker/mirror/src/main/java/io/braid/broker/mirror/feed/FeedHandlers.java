@@ -13,6 +13,7 @@ import io.braid.broker.metadata.WatchHistory;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.memory.HeapLoan;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param leased returns whether the controllers have acknowledged this broker within the session timeout
  * @param history the recent changes of the metadata
+ * @param journalHeap half is for the journals of the shards, and half for those of the group coordinator
  * @param background runs work that would stall an event loop
  * @param readers run work that may wait for a disk
  */
@@ -33,11 +35,9 @@ public record FeedHandlers(
         Authorizer authorizer,
         ShardChanges shards,
         GroupCoordinator groups,
+        HeapLoan journalHeap,
         Executor background,
         Executor readers) {
-
-    /** The journals of all shards use up to this fraction of the heap, and so do those of the group coordinator. */
-    public static final int JOURNAL_HEAP_DIVISOR = 64;
 
     public void addTo(HandlerTable.Builder table) {
         table.vendor(FeedApis.api(FeedApis.PARTITION_CHANGES), new PartitionChangesHandler(this))
@@ -66,6 +66,6 @@ public record FeedHandlers(
                 after,
                 metadata.runtime().fastRandom().nextLong() | 1,
                 Math.max(1, FeedApis.PAGE_ITEMS / streams),
-                Runtime.getRuntime().maxMemory() / JOURNAL_HEAP_DIVISOR / streams);
+                journalHeap.take() / 2 / streams);
     }
 }

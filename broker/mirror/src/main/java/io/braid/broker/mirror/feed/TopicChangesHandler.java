@@ -81,12 +81,14 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             if (topic.isEmpty()) {
                 entries.add(new Entry(name, Uuid.ZERO_UUID, 0, Map.of(), 0, false));
             } else if (!topic.get().internal()) {
-                settings.add(topic.get().configs());
+                Map<String, String> own = new TreeMap<>(topic.get().configs());
+                own.remove(TopicImage.PLACEMENT_EPOCH);
+                settings.add(own);
                 entries.add(new Entry(
                         name,
                         topic.get().id(),
                         topic.get().partitionCount(),
-                        topic.get().configs(),
+                        own,
                         image.replicationFactor(topic.get(), 0),
                         isViewable(image, topic.get())));
             }

@@ -1,5 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
+import io.braid.protocol.memory.MemoryShare;
+
 /**
  * The resources of all fetchers on a broker, which its links share equally.
  *
@@ -8,7 +10,6 @@ package io.braid.broker.mirror.fetch;
  */
 public record FetchLimits(long memoryBytes, int activePartitions) {
 
-    public static final long MAX_MEMORY_BYTES = 64 << 20;
     public static final int ACTIVE_PARTITIONS = 20_000;
 
     public static FetchLimits of(long memoryBytes) {
@@ -17,12 +18,7 @@ public record FetchLimits(long memoryBytes, int activePartitions) {
 
     /** Returns the additional memory for responses that exceed their fetch's size because of one large batch. */
     long largeResponseBytes() {
-        return memoryBytes / 2;
-    }
-
-    /** Returns the direct memory to reserve for all fetchers. */
-    public long maxBytes() {
-        return memoryBytes + largeResponseBytes();
+        return memoryBytes * MemoryShare.MIRROR_FETCHES.size().extraPercent() / 100;
     }
 
     FetchLimits sharedBy(int links) {

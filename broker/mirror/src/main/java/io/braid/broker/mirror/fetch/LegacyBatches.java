@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.Decompression;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,6 +55,7 @@ final class LegacyBatches {
 
     private static ByteBuffer convert(AbstractLegacyRecordBatch batch) throws IOException {
         batch.ensureValid();
+        Decompression.requireLibrary(batch.compressionType());
         Compression codec = Compression.of(batch.compressionType()).build();
         if (batch.isCompressed()) {
             checkSize(batch, codec);

@@ -1,5 +1,6 @@
 package io.braid.broker.mirror.source;
 
+import io.braid.protocol.memory.MemoryShare;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,9 +11,6 @@ import org.apache.kafka.common.memory.SimpleMemoryPool;
  * responses in progress add up to the limit, further ones wait, so they use less than twice the limit. Thread-safe.
  */
 public final class AdminResponses extends SimpleMemoryPool {
-    /** Small, because a decoded response is several times larger. */
-    public static final int HEAP_PERCENT = 3;
-
     private final AtomicInteger rejectedBytes = new AtomicInteger();
 
     public AdminResponses(int limitBytes) {
@@ -20,8 +18,7 @@ public final class AdminResponses extends SimpleMemoryPool {
     }
 
     public static AdminResponses ofHeap() {
-        return new AdminResponses(
-                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT));
+        return new AdminResponses((int) Math.min(Integer.MAX_VALUE, MemoryShare.MIRROR_LISTINGS.bytes()));
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class SourceConnector implements AutoCloseable {
     /**
      * Parses the keys and fetches an OAuth token, so it may block.
      *
-     * @param loop the link's own event loop, because resolving a host name blocks it
+     * @param loop the link's event loop
      * @param largeResponses the memory that responses above 4 MiB share
      * @throws IllegalArgumentException if a key or certificate is invalid, or the login fails
      */

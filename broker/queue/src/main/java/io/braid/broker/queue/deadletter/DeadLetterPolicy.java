@@ -13,6 +13,7 @@ import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +88,12 @@ public final class DeadLetterPolicy {
         }
         if (topicConfigs.settings(image.settings(topic), dynamic).compact()) {
             return rejected(topic.name(), "is compacted, which would lose dead letters; set cleanup.policy=delete");
+        }
+        if (topic.partitionCount() > 1 && topic.keyPlacement().hasHomes()) {
+            return rejected(
+                    topic.name(),
+                    "has " + KeyPartitioner.CONFIG
+                            + ", but dead letters follow their source partition; remove the setting");
         }
         return topicConfigs.effective(OPT_IN, image.settings(topic), dynamic)
                 ? CompletableFuture.completedFuture(topic)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Content;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -35,8 +37,12 @@ public final class DeadLetterRecords {
     private static final String PATH = PREFIX + "path";
 
     private static final int MAX_PATH_BYTES = 4096;
-    private static final long MAX_COPIED_BYTES =
-            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+    /** The copies that each reader thread may hold. Only one thread at a time may hold more, up to the entire share. */
+    private static final long UNCOUNTED_BYTES = 256 << 10;
+
+    private static final Semaphore LARGE_COPIES = new Semaphore(1, true);
+
     /** The heap size of a header without its key and value. */
     private static final int HEADER_BYTES = 128;
 
@@ -61,7 +67,7 @@ public final class DeadLetterRecords {
     private final Map<Long, Letter> letters = new LinkedHashMap<>();
 
     /** Negative once the copies exceed their memory. */
-    private long bytesLeft = MAX_COPIED_BYTES;
+    private long bytesLeft;
 
     public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination) {
         this.log = log;
@@ -75,6 +81,22 @@ public final class DeadLetterRecords {
      * @throws CircularLettersException if some records must not get another dead letter
      */
     public Optional<ByteBuffer> build(String group, long nowMs, boolean compressed) throws IOException {
+        Optional<ByteBuffer> small = build(group, nowMs, compressed, UNCOUNTED_BYTES);
+        if (small.isPresent()) {
+            return small;
+        }
+        // Waits between the attempts, because a thread that holds memory for decompression must not wait.
+        letters.clear();
+        LARGE_COPIES.acquireUninterruptibly();
+        try {
+            return build(group, nowMs, compressed, MemoryShare.DEAD_LETTERS.bytes());
+        } finally {
+            LARGE_COPIES.release();
+        }
+    }
+
+    private Optional<ByteBuffer> build(String group, long nowMs, boolean compressed, long maxBytes) throws IOException {
+        bytesLeft = maxBytes;
         batch.letters().forEach(this::prepare);
         log.forEachRecord(select(any -> true), this::read);
         if (!circular.isEmpty()) {

@@ -33,6 +33,7 @@ class DeadLetterPolicyTest {
         "dlq.missing,retention.ms,-1,does not exist",
         "dlq.jobs,retention.ms,-1,does not accept dead letters",
         "dlq.jobs,cleanup.policy,compact,is compacted",
+        "dlq.jobs,key.partitioner,crc32,has key.partitioner",
         "dlq.jobs,view.of,other.,is a view"
     })
     void unusableTopicIsRejectedWithTheReason(String name, String key, String value, String problem) throws Exception {
@@ -60,7 +61,7 @@ class DeadLetterPolicyTest {
                         new MetadataRecord.ShardChanged(
                                 new ShardImage(ShardImage.id(0, 0), List.of(1), List.of(1), 1, 5, 0, 1)),
                         new MetadataRecord.TopicCreated(new TopicImage(
-                                new Uuid(7, 7), "dlq.jobs", 1, false, placements, Configs.of(Map.of(key, value))))));
+                                new Uuid(7, 7), "dlq.jobs", 2, false, placements, Configs.of(Map.of(key, value))))));
         return new DeadLetterPolicy(NodeConfig.parse(Map.of()), new FixedMetadata(image));
     }
 

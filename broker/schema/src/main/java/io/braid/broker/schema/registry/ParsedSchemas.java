@@ -10,6 +10,7 @@ import io.braid.image.StoredSchema;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -63,9 +64,12 @@ public final class ParsedSchemas {
         for (SchemaReference reference : references) {
             StoredSchema target = table.version(reference)
                     .map(table::schemaOf)
-                    .orElseThrow(() ->
-                            new SchemaException("reference %s names version %d of subject %s, which does not exist"
-                                    .formatted(reference.name(), reference.version(), reference.subject())));
+                    .orElseThrow(() -> new SchemaException(String.format(
+                            Locale.ROOT,
+                            "reference %s names version %d of subject %s, which does not exist",
+                            reference.name(),
+                            reference.version(),
+                            reference.subject())));
             if (seen.add(reference.name())) {
                 if (seen.size() > SchemaLimits.MAX_REFERENCES) {
                     throw new SchemaException("the schema has more than " + SchemaLimits.MAX_REFERENCES

@@ -13,6 +13,7 @@ import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
 import io.braid.protocol.Principal;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -154,8 +155,11 @@ public final class Registry {
                 ? metadata.submit(new Command.AlterSchemas(change, quotas.apply(user)))
                 : CompletableFuture.failedFuture(new RegistryException(
                         RegistryException.NOT_PERMITTED,
-                        "the schema registry requires metadata.version %d, but the cluster has %d; finish the upgrade"
-                                .formatted(MetadataVersion.SCHEMAS, level)));
+                        String.format(
+                                Locale.ROOT,
+                                "the schema registry requires metadata.version %d, but the cluster has %d; finish the upgrade",
+                                MetadataVersion.SCHEMAS,
+                                level)));
     }
 
     private static CommandResult checked(CommandResult result) {

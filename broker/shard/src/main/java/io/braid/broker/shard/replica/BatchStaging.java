@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class BatchStaging {
     private final ShardStore store;
     private final RejectedBatches rejected;
+    private final KeyWatches watches = new KeyWatches();
     private final EntryBatch entries = new EntryBatch();
     private final IntHashSet rows = new IntHashSet();
     private final List<PartitionAppend> appends = new ArrayList<>();
@@ -36,6 +37,10 @@ final class BatchStaging {
 
     OpenTransactionLimit.Account transactionLimit() {
         return transactionLimit;
+    }
+
+    KeyWatches watches() {
+        return watches;
     }
 
     /** Returns the entries to append. The batches come last. */
@@ -61,11 +66,19 @@ final class BatchStaging {
     void stage(PartitionAppend append, int row, int leaderEpoch, int partitionEpoch) {
         PartitionTable partitions = store.partitions();
         append.onLogStart(partitions.logStartOffset(row));
+        long offset = partitions.nextOffset(row);
+        KeyCheck key = append.keyCheck();
+        if (key != null && key.checkOutdated(offset)) {
+            return;
+        }
+        // The sequence is checked before any condition, because a retry conflicts with its own first attempt.
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
         if (producerId >= 0 && !(checkTransactional(append, row, producerId) && inSequence(append, row))) {
             return;
         }
-        long offset = partitions.nextOffset(row);
+        if (key != null && !key.admit(append)) {
+            return;
+        }
         if (!append.fits(offset)) {
             append.endsAt(offset, store.nextLsn());
             return;
@@ -82,6 +95,7 @@ final class BatchStaging {
         entries.addBatch(row, leaderEpoch, append.batch());
         rows.add(row);
         appends.add(append);
+        watches.onBatch(append, append.endOffsetFrom(offset));
         append.staged(row, offset);
     }
 
@@ -214,6 +228,8 @@ final class BatchStaging {
     }
 
     private static void outOfOrder(PartitionAppend append, long producerId, int sequence, String when) {
-        append.outOfOrder("producer " + producerId + " sent sequence " + sequence + " " + when);
+        append.failProvisionally(
+                Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                "producer " + producerId + " sent sequence " + sequence + " " + when);
     }
 }

@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.Restore;
+import io.braid.image.TopicImage;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -50,6 +51,16 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
                 && newest.get()
                         .topic(topicId)
                         .filter(topic -> topic.partitionAt(storedAs) < 0)
+                        .isPresent();
+    }
+
+    /** Returns whether the topic has changed to a key placement that a batch must be validated against again. */
+    boolean hasOtherPlacement(Uuid topicId, long fingerprint, boolean conditional) {
+        return newest.get().version() != version
+                && newest.get()
+                        .topic(topicId)
+                        .map(TopicImage::keyPlacement)
+                        .filter(now -> now.fingerprint() != fingerprint && (conditional || now.hasHomes()))
                         .isPresent();
     }
 

@@ -36,6 +36,9 @@ public final class PartitionAppend {
     private int row = -1;
     private long onlyAt = ANYWHERE;
     private long end = -1;
+    private long placement;
+    private int[] keyHashes;
+    private KeyCheck keyCheck;
     /** Null for batches of internal topics, which are never deleted. */
     private MetadataFence fence;
 
@@ -89,6 +92,42 @@ public final class PartitionAppend {
         return onlyAt == ANYWHERE || onlyAt == offset;
     }
 
+    /**
+     * Describes the keys of a producer's batch.
+     *
+     * @param fingerprint the key placement against which the batch was validated
+     * @param hashes the hash of each key, or null if they are unknown
+     */
+    public PartitionAppend withKeys(long fingerprint, int[] hashes) {
+        placement = fingerprint;
+        keyHashes = hashes;
+        return this;
+    }
+
+    int[] keyHashes() {
+        return keyHashes;
+    }
+
+    /** Makes the append conditional on the version of its only key, whose hash {@link #withKeys} has set. */
+    public PartitionAppend onlyIf(KeyCheck check) {
+        keyCheck = check;
+        return this;
+    }
+
+    /** Returns the condition on the key, or null. */
+    public KeyCheck keyCheck() {
+        return keyCheck;
+    }
+
+    /** Returns whether the batch has no result yet, because its key must be looked up again. */
+    public boolean awaitsKey() {
+        return error == Errors.NONE && keyCheck != null && keyCheck.isOutdated();
+    }
+
+    long endOffsetFrom(long firstOffset) {
+        return firstOffset + BatchHeader.lastOffsetDelta(batch, batch.position()) + 1;
+    }
+
     /** Makes the append depend on the metadata against which the batch was validated. */
     public PartitionAppend fencedBy(MetadataFence metadata) {
         fence = metadata;
@@ -96,7 +135,10 @@ public final class PartitionAppend {
     }
 
     boolean isFenced(int leaderEpoch) {
-        return fence != null && (fence.fences(leaderEpoch) || (copy == null && fence.hasMoved(topicId, partition)));
+        return fence != null
+                && (fence.fences(leaderEpoch)
+                        || (copy == null && fence.hasMoved(topicId, partition))
+                        || (placement != 0 && fence.hasOtherPlacement(topicId, placement, keyCheck != null)));
     }
 
     private Optional<Relocation> relocation() {
@@ -203,15 +245,19 @@ public final class PartitionAppend {
         provisional = true;
     }
 
-    /** Rejects a batch whose sequence does not follow the producer's last one. */
-    void outOfOrder(String sentence) {
-        fail(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, sentence);
+    /** Rejects a batch for a reason that may turn out to be stale; see {@link #needsCurrentLeader}. */
+    void failProvisionally(Errors reason, String sentence) {
+        fail(reason, sentence);
         provisional = true;
     }
 
     /** Returns whether this acks=all batch was rejected for a reason that the entries of a newer leader could remove. */
     boolean needsCurrentLeader() {
-        return provisional && minInSyncReplicas > 0 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || onlyAt > end);
+        return provisional
+                && minInSyncReplicas > 0
+                && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+                        || onlyAt > end
+                        || (keyCheck != null && keyCheck.isBehindClient()));
     }
 
     void onLogStart(long offset) {

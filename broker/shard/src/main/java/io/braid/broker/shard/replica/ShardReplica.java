@@ -111,6 +111,7 @@ public final class ShardReplica {
     }
 
     private void lead(long nowMs) throws IOException {
+        staging.watches().loseAll();
         if (assignment.leaderEpoch() > 0) {
             rejected.onChangeOfLeader(nowMs);
         }
@@ -176,6 +177,7 @@ public final class ShardReplica {
                 if (admitted && append.copy() == null) {
                     stage(append, nowMs);
                 } else if (admitted) {
+                    staging.watches().onUnknownKeys(append);
                     copies().enqueue(append.copy());
                 }
                 next++;
@@ -224,6 +226,18 @@ public final class ShardReplica {
             copies().abortTransactions(row, nowMs);
         }
         staging.stage(append, row, leader.leaderEpoch(), leader.leaderEpoch() + moved.epochOffset(row));
+    }
+
+    /**
+     * Watches the key of a conditional append on a leader, and returns whether a lookup in the committed log can decide
+     * the condition now. Otherwise it can once {@link #nextLsn} is committed.
+     *
+     * @param row the partition's row, or -1 if it is not cached and therefore has no uncommitted entries
+     */
+    public boolean watchKey(PartitionAppend append, int row) {
+        long end = row < 0 ? 0 : store.partitions().nextOffset(row);
+        append.keyCheck().watchWith(staging.watches().watch(append, append.keyHashes()[0], end));
+        return settled() && (row < 0 || !append.keyCheck().mayHaveRecordFrom(highWatermark(row), end));
     }
 
     /** Returns the part of this replica that handles mirrored partitions. */

@@ -1,0 +1,115 @@
+package io.braid.broker.keyread;
+
+import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse.Result;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Merges the histories of one key in this broker's partitions, within a request's limits. Used by one thread at a time. */
+final class KeyMerge {
+    private final List<PartitionHistory> histories;
+    private final ReadKeysRequest request;
+    private final ReadWork work;
+    private final long maxBytes;
+    private final boolean first;
+    private final List<KeyRecord> records = new ArrayList<>();
+    private long bytes;
+    private boolean merged;
+
+    /** @param first whether the response has no record yet, so that the next one may exceed the limit */
+    KeyMerge(List<PartitionHistory> histories, ReadKeysRequest request, ReadWork work, long maxBytes, boolean first) {
+        this.histories = histories;
+        this.request = request;
+        this.work = work;
+        this.maxBytes = maxBytes;
+        this.first = first;
+    }
+
+    /** Collects the records. */
+    void run() throws IOException {
+        for (PartitionHistory history : histories) {
+            var unused = history.records(); // The result needs a position in each partition.
+        }
+        while (!merged) {
+            RecordWalk next = nextHead();
+            KeyRecord record = next == null ? null : next.head();
+            if (record == null || (bytes + record.chargedBytes() > maxBytes && !(first && records.isEmpty()))) {
+                merged = true;
+            } else {
+                next.pop();
+                records.add(record);
+                bytes += record.chargedBytes();
+                merged = records.size() == request.maxRecords() || bytes >= maxBytes || work.isExhausted();
+            }
+        }
+        for (PartitionHistory history : histories) {
+            var unused = history.records().hasCandidate(); // Usually spares the client a request for an empty page.
+        }
+    }
+
+    /** Returns the walk with the next record, or null if there is none or the work limit hides it. */
+    private RecordWalk nextHead() throws IOException {
+        RecordWalk best = null;
+        int bestPartition = -1;
+        for (PartitionHistory history : histories) {
+            RecordWalk walk = history.records();
+            if (walk.find(work::isExhausted)) {
+                history.onHead();
+                if (best == null
+                        || KeyRecord.precedes(
+                                walk.headTimestampMs(),
+                                history.partition(),
+                                best.headTimestampMs(),
+                                bestPartition,
+                                request.backward())) {
+                    best = walk;
+                    bestPartition = history.partition();
+                }
+            } else if (!walk.hasEnded()) {
+                return null;
+            }
+        }
+        return best;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Returns the result after {@link #run}.
+     *
+     * @param home the key's home partition, or -1 if the read cannot define a version
+     * @param withoutHistory the last offset if the home has no history here
+     * @param only the partition whose offsets to report, or null
+     */
+    Result result(int home, long withoutHistory, PartitionRead only) throws IOException {
+        Map<Integer, Long> next = new TreeMap<>();
+        boolean more = false;
+        boolean pending = false;
+        boolean defined = home >= 0;
+        long lastOffset = withoutHistory;
+        for (PartitionHistory history : histories) {
+            next.put(history.partition(), history.records().position());
+            more |= !history.records().hasEnded();
+            pending |= history.isPending();
+            if (history.partition() == home) {
+                lastOffset = history.lastOffset();
+            } else if (history.isPending()) {
+                defined = false;
+            }
+        }
+        return new Result(
+                records,
+                next,
+                more,
+                pending,
+                defined ? lastOffset : Result.UNDEFINED,
+                only == null ? -1 : only.snapshot().logStartOffset(),
+                only == null ? -1 : only.snapshot().lastStableOffset());
+    }
+}

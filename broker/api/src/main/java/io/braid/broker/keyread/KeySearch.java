@@ -1,0 +1,170 @@
+package io.braid.broker.keyread;
+
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReadException;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse.Result;
+import io.braid.protocol.text.KeyText;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads the keys of one request, one after another, from the shards that this broker leads. Used by one thread at a time. */
+final class KeySearch {
+    /** In a wide topic, a request ends with the key that brings it to this many partitions. */
+    private static final int MAX_DISCOVERED = 4_096;
+
+    /** The bytes that a position counts toward the limit of the response, for each partition. */
+    private static final int POSITION_BYTES = 64;
+
+    private final ReadPlan plan;
+    private final ReadKeysRequest request;
+    private final ReadWork work;
+    private final RequestKeys keys;
+    private final Map<Integer, ShardRead> shardsById = new LinkedHashMap<>();
+    private final List<ShardRead> shards;
+    private final Map<Integer, PartitionRead> partitions = new HashMap<>();
+    private final List<Result> results = new ArrayList<>();
+
+    /** The number of keys that the response may cover. */
+    private int keyCount;
+
+    /** The partitions of the current key, from the first {@link #searchedShards} shards. */
+    private final List<Integer> found = new ArrayList<>();
+
+    private int searchedShards;
+    private int discoveredKeys;
+    private KeyMerge merge;
+    private long recordBytes;
+    private long positionBytes;
+
+    KeySearch(int brokerId, ReadPlan plan, ReadKeysRequest request, ReadWork work) {
+        this.plan = plan;
+        this.request = request;
+        this.work = work;
+        this.keys = new RequestKeys(request.keys());
+        this.keyCount = request.keys().size();
+        for (int i = 0; i < plan.shards().size(); i++) {
+            if (plan.shardLeaders().get(i) == brokerId) {
+                int shardId = plan.shards().get(i);
+                shardsById.put(shardId, new ShardRead(shardId, plan.topic(), work));
+            }
+        }
+        shards = new ArrayList<>(shardsById.values());
+        plan.partitions().forEach(this::include);
+    }
+
+    private void include(int partition) {
+        ShardRead shard = shardsById.get(plan.topic().shardOf(partition));
+        if (shard != null) {
+            partitions.computeIfAbsent(partition, shard::add);
+        }
+    }
+
+    /** Returns the shards that still matter. */
+    List<ShardRead> shards() {
+        return shards;
+    }
+
+    RequestKeys keys() {
+        return keys;
+    }
+
+    /** Finds the partitions of a wide topic that have the keys. Their shards must then be captured again. */
+    void discover() throws IOException {
+        while (discoveredKeys < keyCount) {
+            findPartitions(keys.get(discoveredKeys));
+            found.forEach(this::include);
+            found.clear();
+            discoveredKeys++;
+            if (partitions.size() >= MAX_DISCOVERED || work.isExhausted()) {
+                keyCount = discoveredKeys;
+            }
+        }
+        shards.forEach(ShardRead::close);
+        shards.removeIf(shard -> !shard.hasPartitions());
+    }
+
+    private void findPartitions(byte[] key) throws IOException {
+        for (; searchedShards < shards.size(); searchedShards++) {
+            shards.get(searchedShards).findPartitions(key, found);
+            if (found.size() > KeyApis.MAX_PARTITIONS) {
+                throw new KeyReadException(
+                        Errors.POLICY_VIOLATION,
+                        "key " + KeyText.quote(key) + " is in more than " + KeyApis.MAX_PARTITIONS
+                                + " partitions of topic " + request.topic()
+                                + " on one broker; read it from one partition at a time");
+            }
+        }
+        searchedShards = 0;
+    }
+
+    /** Returns the results of the first keys, and at least of one. */
+    List<Result> read(BatchReads batches, int maxBytes) throws IOException {
+        while (results.size() < keyCount) {
+            byte[] key = keys.get(results.size());
+            int only = ReadPlan.onlyPartition(plan.placement(), request, key);
+            if (merge == null) {
+                merge = new KeyMerge(
+                        histories(batches, key, only), request, work, maxBytes - recordBytes, recordBytes == 0);
+            }
+            merge.run();
+            int home = versionedHome(key);
+            boolean leadsHome = home >= 0 && shardsById.containsKey(plan.topic().shardOf(home));
+            Result result = merge.result(home, leadsHome ? KeyVersion.NO_RECORD : Result.UNKNOWN, partitions.get(only));
+            results.add(result);
+            recordBytes += merge.bytes();
+            positionBytes += (long) POSITION_BYTES * result.next().size();
+            merge = null;
+            boolean cutShort = result.more() && result.records().size() < request.maxRecords();
+            if (cutShort || recordBytes >= maxBytes || positionBytes >= maxBytes || work.isExhausted()) {
+                break;
+            }
+        }
+        return results;
+    }
+
+    private List<PartitionHistory> histories(BatchReads batches, byte[] key, int only) throws IOException {
+        if (only >= 0) {
+            found.add(only);
+        } else {
+            findPartitions(key);
+        }
+        List<PartitionHistory> histories = new ArrayList<>(found.size());
+        for (int partition : found) {
+            PartitionRead read = partitions.get(partition);
+            // A partition of a wide topic that has no snapshot received the key after the read had started.
+            if (read != null) {
+                histories.add(new PartitionHistory(batches, read, key, request));
+            }
+        }
+        found.clear();
+        return histories;
+    }
+
+    /** Returns the key's home if the request reads every partition that can have the key, or else -1. */
+    private int versionedHome(byte[] key) {
+        KeyPlacement placement = plan.placement();
+        int home = placement.hasHomes() ? placement.home(key) : -1;
+        return request.partition() == KeyQuery.ALL_PARTITIONS
+                        || (request.partition() == home && placement.isHomeComplete())
+                ? home
+                : -1;
+    }
+
+    /** Returns the heap that the results hold. */
+    long heldBytes() {
+        return recordBytes + positionBytes;
+    }
+
+    void close() {
+        shards.forEach(ShardRead::close);
+    }
+}

@@ -1,0 +1,152 @@
+package io.braid.broker.keyread;
+
+import io.braid.broker.keyread.PartitionRead.Outcome;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse.Result;
+import java.io.IOException;
+
+/**
+ * The history of one key in one partition: where it ends, where a request starts in it, and its last record. Used by one
+ * thread at a time.
+ */
+final class PartitionHistory {
+    /** The search for an undecided record ends the history after this many batches beyond the last stable offset. */
+    private static final int MAX_UNSTABLE_BATCHES = 65_536;
+
+    /** The search for a time bisects after this many earlier records, which only disordered timestamps cause. */
+    private static final int MAX_EARLY_RECORDS = 1_024;
+
+    private final BatchReads batches;
+    private final PartitionRead partition;
+    private final byte[] key;
+    private final ReadKeysRequest request;
+    private final long logStart;
+
+    /** The walk of the current search, or null between searches. */
+    private RecordWalk search;
+
+    private int searchSteps;
+
+    /** The offset before which the history ends, or -1 until it is known. */
+    private long end = -1;
+
+    private boolean pending;
+
+    /** The bounds of the search for a time, or -1 before it starts. */
+    private long timeLow = -1;
+
+    private long timeHigh;
+    private long start;
+    private RecordWalk records;
+    private long newestSeen = Result.UNKNOWN;
+
+    PartitionHistory(BatchReads batches, PartitionRead partition, byte[] key, ReadKeysRequest request) {
+        this.batches = batches;
+        this.partition = partition;
+        this.key = key;
+        this.request = request;
+        this.logStart = partition.snapshot().logStartOffset();
+    }
+
+    int partition() {
+        return partition.partition();
+    }
+
+    /** Returns the walk over the requested records. The first call finds its bounds. */
+    RecordWalk records() throws IOException {
+        if (records == null) {
+            findEnd();
+            start = Math.max(logStart, findStart());
+            records = request.backward()
+                    ? walk(true, logStart, Math.min(start, end))
+                    : walk(false, start, Math.max(start, end));
+        }
+        return records;
+    }
+
+    /** Returns whether the history ends before an undecided record. */
+    boolean isPending() {
+        return pending;
+    }
+
+    private void findEnd() throws IOException {
+        if (end >= 0) {
+            return;
+        }
+        long highWatermark = partition.snapshot().highWatermark();
+        if (search == null) {
+            long stable = partition.snapshot().lastStableOffset();
+            search = new RecordWalk(batches, partition, key, Outcome.UNDECIDED, false, stable, highWatermark);
+        }
+        pending = search.find(() -> ++searchSteps >= MAX_UNSTABLE_BATCHES) || !search.hasEnded();
+        end = pending ? search.position() : highWatermark;
+        search = null;
+        searchSteps = 0;
+    }
+
+    private long findStart() throws IOException {
+        if (ReadKeysHandler.hasPosition(request)) {
+            return request.position().getOrDefault(partition(), 0L);
+        }
+        if (request.timestampMs() != KeyQuery.NO_TIME) {
+            return findTime(request.timestampMs());
+        }
+        return request.backward() ? end : logStart;
+    }
+
+    /** Returns a position just before the key's first record with at least a timestamp, or else the end. */
+    private long findTime(long timestampMs) throws IOException {
+        if (timeLow < 0) {
+            batches.work().requireReader();
+            batches.work().checkSlice();
+            timeLow = Math.min(end, partition.firstAtTime(timestampMs));
+            timeHigh = end;
+            batches.work().spend(ReadWork.LOOKUP_BYTES);
+        }
+        while (timeLow < timeHigh) {
+            long probe = searchSteps < MAX_EARLY_RECORDS ? timeLow : (timeLow + timeHigh) >>> 1;
+            if (search == null) {
+                search = walk(false, probe, timeHigh);
+            }
+            if (search.find(RecordWalk.TO_THE_END) && search.headTimestampMs() < timestampMs) {
+                timeLow = search.headOffset() + 1;
+                searchSteps++;
+            } else if (probe == timeLow) {
+                timeLow = search.position();
+                timeHigh = timeLow;
+            } else {
+                timeHigh = probe;
+            }
+            search = null;
+        }
+        return timeLow;
+    }
+
+    /** Notes that the walk over the requested records has a head. */
+    void onHead() {
+        newestSeen = Math.max(newestSeen, records.headOffset());
+    }
+
+    /** Returns the {@link Result#lastOffset} for a home partition. */
+    long lastOffset() throws IOException {
+        if (request.backward()) {
+            return newestSeen == Result.UNKNOWN && records.hasEnded() ? KeyVersion.NO_RECORD : newestSeen;
+        }
+        if (!records.hasEnded()) {
+            return Result.UNKNOWN;
+        }
+        if (newestSeen == Result.UNKNOWN) {
+            if (search == null) {
+                search = walk(true, logStart, Math.min(start, end));
+            }
+            newestSeen = search.find(RecordWalk.TO_THE_END) ? search.headOffset() : KeyVersion.NO_RECORD;
+        }
+        return newestSeen;
+    }
+
+    private RecordWalk walk(boolean backward, long low, long high) {
+        return new RecordWalk(batches, partition, key, Outcome.COMMITTED, backward, low, high);
+    }
+}

@@ -1,0 +1,109 @@
+package io.braid.broker.keyread;
+
+import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.PartitionSnapshot;
+import io.braid.broker.shard.ResolvedPartition;
+import io.braid.broker.shard.Shards;
+import io.braid.image.TopicImage;
+import io.braid.log.keys.KeyLookup;
+import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.log.read.PartitionView;
+import io.braid.protocol.keys.KeyReadException;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The snapshot of one partition for one request. Used by one thread at a time. */
+final class PartitionRead extends ResolvedPartition {
+    /** The state of a batch's records at the time of the snapshot. */
+    enum Outcome {
+        COMMITTED,
+        ABORTED,
+        UNDECIDED
+    }
+
+    private final String topicName;
+    private final ShardRead shard;
+    private PartitionSnapshot snapshot;
+
+    /** The first offset of each producer's undecided transaction. */
+    private Map<Long, Long> undecided = Map.of();
+
+    private long firstAtTime = -1;
+
+    PartitionRead(TopicImage topic, int partition, ShardRead shard) {
+        super(topic, partition);
+        this.topicName = topic.name();
+        this.shard = shard;
+    }
+
+    void capture(Shards.Snapshots snapshots, ColdPartitions cold) {
+        takeStored(snapshots, -1, false, null, cold, taken -> snapshot = taken);
+        // A partition with an open transaction is always cached.
+        if (snapshot != null && snapshot.lastStableOffset() < snapshot.highWatermark()) {
+            undecided = snapshots.undecided(topicId(), storedAs());
+        }
+    }
+
+    /** Rejects a partition whose latest records may be elsewhere. */
+    void requireReadable() {
+        if (!snapshot.settled()) {
+            Errors error = snapshot.error() == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : snapshot.error();
+            throw new KeyReadException(error, this + " cannot be read on this broker: " + error.message());
+        }
+    }
+
+    PartitionSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Requires a partition with records. */
+    PartitionView view() {
+        return (PartitionView) snapshot.view().orElseThrow();
+    }
+
+    KeyLookup lookup() throws IOException {
+        return shard.lookup();
+    }
+
+    /** Returns the candidates of a key on one side of a position. */
+    KeyLookup.Offsets candidates(byte[] key, long position, boolean backward) throws IOException {
+        return backward
+                ? lookup().descending(key, storedAs(), position)
+                : lookup().ascending(key, storedAs(), position);
+    }
+
+    Outcome outcomeOf(ByteBuffer batch) {
+        if (!BatchHeader.isTransactional(batch, 0)) {
+            return Outcome.COMMITTED;
+        }
+        long producerId = BatchHeader.producerId(batch, 0);
+        long offset = BatchHeader.baseOffset(batch, 0);
+        if (offset >= undecided.getOrDefault(producerId, Long.MAX_VALUE)) {
+            return Outcome.UNDECIDED;
+        }
+        return BatchHeader.isControl(batch, 0) || snapshot.aborted().contains(producerId, offset)
+                ? Outcome.ABORTED
+                : Outcome.COMMITTED;
+    }
+
+    /** Returns the first offset with at least the request's timestamp, whatever its key, or else the end. Blocks. */
+    long firstAtTime(long timestampMs) throws IOException {
+        if (firstAtTime < 0) {
+            long end = snapshot.highWatermark();
+            firstAtTime = snapshot.view().isEmpty()
+                    ? end
+                    : view().offsetForTimestamp(timestampMs, end)
+                            .map(OffsetAndTimestamp::offset)
+                            .orElse(end);
+        }
+        return firstAtTime;
+    }
+
+    @Override
+    public String toString() {
+        return "partition " + partition() + " of topic " + topicName;
+    }
+}

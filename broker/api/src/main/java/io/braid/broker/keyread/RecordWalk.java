@@ -1,0 +1,181 @@
+package io.braid.broker.keyread;
+
+import io.braid.broker.keyread.PartitionRead.Outcome;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.keys.KeyLookup;
+import io.braid.protocol.keys.KeyRecord;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Iterates over the records of one key in a range of one partition, by checking the index's candidates. It keeps only the
+ * offset and timestamp of its next record, the <em>head</em>, so that a merge of many walks holds no values. Used by one
+ * thread at a time.
+ */
+final class RecordWalk {
+    static final BooleanSupplier TO_THE_END = () -> false;
+
+    private static final long NONE = -1;
+
+    /** A walk reads ahead by as many candidates as it has passed, within these bounds. */
+    private static final int MIN_AHEAD = 4;
+
+    private static final int MAX_AHEAD = 64;
+
+    /** Seeking in the index is cheaper than skipping more candidates of an aborted batch or a compacted range. */
+    private static final int MAX_SKIPPED = 256;
+
+    private final BatchReads batches;
+    private final PartitionRead partition;
+    private final byte[] key;
+    private final Outcome wanted;
+    private final boolean backward;
+
+    /** The offsets that remain to be examined; high is exclusive. */
+    private long low;
+
+    private long high;
+
+    private KeyLookup lookup;
+    private KeyLookup.Offsets offsets;
+    private long candidate = NONE;
+
+    /** The iterator's next result after the candidate, which shows whether the candidate's batch has another. */
+    private long following;
+
+    private long examined;
+    private long nextReadAhead = MIN_AHEAD;
+    private boolean hasHead;
+    private long headTimestampMs;
+
+    RecordWalk(
+            BatchReads batches,
+            PartitionRead partition,
+            byte[] key,
+            Outcome wanted,
+            boolean backward,
+            long low,
+            long high) {
+        this.batches = batches;
+        this.partition = partition;
+        this.key = key;
+        this.wanted = wanted;
+        this.backward = backward;
+        this.low = low;
+        this.high = high;
+    }
+
+    /**
+     * Finds the head, and returns whether there is one.
+     *
+     * @param giveUp is asked after each step that has advanced the position
+     */
+    boolean find(BooleanSupplier giveUp) throws IOException {
+        while (!hasHead && hasCandidate()) {
+            if (examined >= nextReadAhead && batches.work().mayBlock()) {
+                readAhead();
+            }
+            BatchWindow window = batches.read(partition, candidate, following, backward, wanted);
+            examined++;
+            KeyRecord record = window.find(candidate, key);
+            if (record != null) {
+                hasHead = true;
+                headTimestampMs = record.timestampMs();
+            } else {
+                boolean skipsWindow = window.matches().isEmpty();
+                moveTo(
+                        backward
+                                ? Math.max(low, skipsWindow ? window.from() : candidate)
+                                : Math.min(high, skipsWindow ? window.to() : candidate + 1));
+                candidate = NONE;
+                if (giveUp.getAsBoolean()) {
+                    break;
+                }
+            }
+        }
+        return hasHead;
+    }
+
+    /** Starts to load the batches of the next candidates concurrently, unless the farthest of them is in memory. */
+    private void readAhead() throws IOException {
+        long[] ahead = new long[(int) Math.min(examined, MAX_AHEAD)];
+        nextReadAhead = examined + ahead.length;
+        KeyLookup.Offsets next = partition.candidates(key, position(), backward);
+        int count = 0;
+        for (long offset = next.next(); count < ahead.length && offset >= low && offset < high; offset = next.next()) {
+            ahead[count++] = offset;
+        }
+        if (count > 1 && partition.view().prefetch(ahead[count - 1])) {
+            for (int i = 0; i < count - 1; i++) {
+                var unused = partition.view().prefetch(ahead[i]);
+            }
+        }
+        batches.work().spend(ReadWork.LOOKUP_BYTES);
+    }
+
+    /** Returns whether the index has another candidate, and moves up to it. Reads no batch. */
+    boolean hasCandidate() throws IOException {
+        for (int skipped = 0; candidate == NONE && low < high; skipped++) {
+            batches.work().checkSlice();
+            if (offsets == null || lookup != partition.lookup() || skipped == MAX_SKIPPED) {
+                KeyLookup.Offsets opened = partition.candidates(key, position(), backward);
+                following = opened.next();
+                offsets = opened;
+                lookup = partition.lookup();
+                batches.work().spend(ReadWork.LOOKUP_BYTES);
+            }
+            long next = following;
+            following = next == KeyLookup.END ? next : offsets.next();
+            batches.work().spend(ReadWork.CANDIDATE_BYTES);
+            if (next == KeyLookup.END || (backward ? next < low : next >= high)) {
+                moveTo(backward ? low : high);
+            } else if (next >= low && next < high) {
+                candidate = next;
+                moveTo(backward ? next + 1 : next);
+            }
+        }
+        return candidate != NONE;
+    }
+
+    private void moveTo(long position) {
+        if (backward) {
+            high = position;
+        } else {
+            low = position;
+        }
+    }
+
+    /** Returns the position from which another walk would continue this one. */
+    long position() {
+        return backward ? high : low;
+    }
+
+    /** Returns whether the walk is known to have no further record. */
+    boolean hasEnded() {
+        return low >= high;
+    }
+
+    long headOffset() {
+        return candidate;
+    }
+
+    long headTimestampMs() {
+        return headTimestampMs;
+    }
+
+    KeyRecord head() throws IOException {
+        KeyRecord record =
+                batches.read(partition, candidate, following, backward, wanted).find(candidate, key);
+        if (record == null) {
+            throw new SegmentDeletedException("offset " + candidate + " was deleted during a read");
+        }
+        return record;
+    }
+
+    /** Moves past the head. */
+    void pop() {
+        moveTo(backward ? candidate : candidate + 1);
+        candidate = NONE;
+        hasHead = false;
+    }
+}

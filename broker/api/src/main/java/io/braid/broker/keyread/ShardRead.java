@@ -1,0 +1,113 @@
+package io.braid.broker.keyread;
+
+import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.Shards;
+import io.braid.image.TopicImage;
+import io.braid.log.keys.KeyIndexView;
+import io.braid.log.keys.KeyLookup;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyReadException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The key index and the partition snapshots of one shard, for one request. Used by one thread at a time. */
+final class ShardRead {
+    private final int shardId;
+    private final TopicImage topic;
+    private final ReadWork work;
+    private final List<PartitionRead> partitions = new ArrayList<>(2);
+    private final ColdPartitions cold = new ColdPartitions();
+
+    /** Null unless this broker was the shard's settled leader. */
+    private KeyIndexView index;
+
+    private int capturedPartitions;
+    private KeyLookup lookup;
+    private boolean lookupMayBlock;
+
+    ShardRead(int shardId, TopicImage topic, ReadWork work) {
+        this.shardId = shardId;
+        this.topic = topic;
+        this.work = work;
+    }
+
+    int shardId() {
+        return shardId;
+    }
+
+    /** Adds a partition to the next {@link #capture}. */
+    PartitionRead add(int partition) {
+        PartitionRead added = new PartitionRead(topic, partition, this);
+        partitions.add(added);
+        return added;
+    }
+
+    boolean hasPartitions() {
+        return !partitions.isEmpty();
+    }
+
+    /** Takes the snapshots, with exclusive access to the shard. */
+    void capture(Shards.Snapshots shard) {
+        KeyPlacement placement = topic.keyPlacement();
+        // A version must not ignore a record that was misplaced just before the partitioner was set.
+        boolean mayHaveMisplaced = placement.hasHomes() && !placement.isHomeComplete();
+        if (shard.isSettledLeader() && (!mayHaveMisplaced || shard.hasCommittedBefore(topic.id(), placement))) {
+            partitions.forEach(partition -> partition.capture(shard, cold));
+            capturedPartitions = partitions.size();
+            index = shard.keyIndex();
+        }
+    }
+
+    /** Completes the snapshots, and catches the index up to them. */
+    void open() throws IOException {
+        if (!cold.isEmpty()) {
+            work.requireReader();
+            cold.load();
+        }
+        if (index == null) {
+            throw new KeyReadException(
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    "the leader of shard " + shardId + ", which has a part of topic " + topic.name()
+                            + ", is not ready");
+        }
+        partitions.subList(0, capturedPartitions).forEach(PartitionRead::requireReadable);
+        var unused = lookup();
+    }
+
+    /** Returns the open index, which is replaced when the request leaves the event loop. */
+    KeyLookup lookup() throws IOException {
+        if (lookup == null || lookupMayBlock != work.mayBlock()) {
+            KeyLookup earlier = lookup;
+            lookup = index.open(topic.id(), work.mayBlock());
+            lookupMayBlock = work.mayBlock();
+            if (earlier != null) {
+                earlier.close();
+            }
+        }
+        return lookup;
+    }
+
+    /** Adds the partitions that may have a key and whose home is this shard, in any order. */
+    void findPartitions(byte[] key, List<Integer> found) throws IOException {
+        work.checkSlice();
+        for (int storedAs : lookup().partitions(key)) {
+            int partition = topic.partitionAt(storedAs);
+            if (partition >= 0 && partition < topic.partitionCount() && topic.shardOf(partition) == shardId) {
+                found.add(partition);
+            }
+        }
+        work.spend(ReadWork.LOOKUP_BYTES);
+    }
+
+    /** Releases the snapshots. Another {@link #capture} may follow. */
+    void close() {
+        cold.discard();
+        index = null;
+        if (lookup != null) {
+            lookup.close();
+            lookup = null;
+        }
+    }
+}

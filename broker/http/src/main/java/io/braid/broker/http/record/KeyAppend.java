@@ -1,0 +1,144 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.HttpError;
+import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPartitioner;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.text.KeyText;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Applies HTTP preconditions to an append to one key. The leader checks a single version, so unless the headers name
+ * one, this class reads the key, evaluates the headers, and requires the version that it has read. Immutable.
+ *
+ * @param writing prepares an append that requires the given version, or an unconditional one if it is empty
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record KeyAppend(
+        KeySource source,
+        TopicImage topic,
+        byte[] key,
+        Preconditions conditions,
+        Function<Optional<KeyVersion>, RecordWriting> writing) {
+    private static final int MAX_ATTEMPTS = 20;
+
+    /** @param indexed whether the topic has {@code key.index} */
+    CompletableFuture<Response> write(boolean indexed) {
+        if (conditions.isEmpty()) {
+            return writing.apply(Optional.empty()).write();
+        }
+        if (!indexed) {
+            throw HttpError.of(
+                    Errors.INVALID_CONFIG,
+                    "topic " + topic.name() + " has key.index=false, but a precondition on a key needs the index;"
+                            + " set key.index=true");
+        }
+        if (!topic.keyPlacement().hasHomes()) {
+            throw HttpError.of(
+                    Errors.INVALID_CONFIG,
+                    "topic " + topic.name() + " has " + topic.partitionCount() + " partitions and no "
+                            + KeyPartitioner.CONFIG + ", so its keys have no version; set " + KeyPartitioner.CONFIG
+                            + " to the partitioner of your producers, such as murmur2");
+        }
+        Optional<KeyVersion> only = onlyVersion();
+        return only.isPresent() ? writing.apply(only).write() : attempt(MAX_ATTEMPTS);
+    }
+
+    /** Returns the only version that satisfies the preconditions, if the headers determine it. */
+    private Optional<KeyVersion> onlyVersion() {
+        KeyPlacement placement = topic.keyPlacement();
+        if (conditions.requiresAbsence()) {
+            return !conditions.hasIfMatch() && placement.isHomeComplete()
+                    ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), KeyVersion.NO_RECORD))
+                    : Optional.empty();
+        }
+        List<KeyVersion> required = conditions.requiredTags().orElse(List.of()).stream()
+                .map(KeyAppend::parse)
+                .toList();
+        return required.size() == 1 && conditions.excludedTags().isEmpty()
+                ? Optional.of(required.get(0))
+                : Optional.empty();
+    }
+
+    private static KeyVersion parse(String tag) {
+        try {
+            return KeyVersion.parse(tag);
+        } catch (IllegalArgumentException e) {
+            throw HttpError.invalid("If-Match: " + e.getMessage());
+        }
+    }
+
+    private CompletableFuture<Response> attempt(int attemptsLeft) {
+        return source.read(KeyQuery.latest(topic.name(), List.of(key)))
+                .thenCompose(result -> writing.apply(Optional.of(satisfying(result.page())))
+                        .write()
+                        .exceptionallyCompose(failure -> {
+                            if (!HttpError.unwrap(failure).status().equals(HttpResponseStatus.PRECONDITION_FAILED)) {
+                                return CompletableFuture.failedFuture(failure);
+                            }
+                            if (attemptsLeft == 1) {
+                                throw HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the key keeps changing; retry later");
+                            }
+                            return attempt(attemptsLeft - 1);
+                        }));
+    }
+
+    /** Returns the key's current version if it satisfies the preconditions. A key without a record has one too. */
+    private KeyVersion satisfying(KeyPage latest) {
+        KeyVersion version = latest.version()
+                .filter(current -> !latest.records().isEmpty() || !latest.more())
+                .orElseThrow(() -> HttpError.of(
+                        Errors.OFFSET_NOT_AVAILABLE,
+                        "the key has no version while a transaction with it is open; retry later"));
+        boolean exists = !latest.records().isEmpty();
+        boolean holds = conditions.requiresAbsence()
+                ? !exists
+                : !conditions.excludedTags().contains(version.toString());
+        holds &= conditions
+                .requiredTags()
+                .map(tags -> tags.contains(version.toString()))
+                .orElse(exists || !conditions.hasIfMatch());
+        if (!holds) {
+            throw failed(
+                    key,
+                    !exists
+                            ? "does not exist"
+                            : conditions.requiresAbsence()
+                                    ? "already exists"
+                                    : "is at version " + version + ", which the preconditions exclude",
+                    version);
+        }
+        return version;
+    }
+
+    /** Returns the error for a key that is not at the required version. Its current one is unknown if the topic has changed. */
+    static HttpError conflict(byte[] key, KeyVersion required, Optional<KeyVersion> current) {
+        if (current.isEmpty()) {
+            return HttpError.preconditionFailed("version " + required + " belongs to another topic, or precedes a"
+                    + " change of the partitions or of " + KeyPartitioner.CONFIG + "; read the key again");
+        }
+        String state = required.offset() == KeyVersion.NO_RECORD
+                ? "already exists, at version " + current.get()
+                : "is at version " + current.get() + ", not " + required;
+        return failed(key, state, current.get());
+    }
+
+    private static HttpError failed(byte[] key, String state, KeyVersion current) {
+        return HttpError.preconditionFailed("key " + KeyText.quote(key) + " " + state + "; read the key again")
+                .with("etag", etag(current));
+    }
+
+    static String etag(KeyVersion version) {
+        return "\"" + version + "\"";
+    }
+}

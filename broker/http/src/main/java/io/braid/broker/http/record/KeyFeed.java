@@ -1,0 +1,78 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.api.HttpError;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+
+/**
+ * Streams the existing records of a key from the index. It then fetches new records by offset, or polls the index if the
+ * read is wide. Used by one thread at a time.
+ */
+final class KeyFeed implements EventFeed {
+    private static final long POLL_MS = 250;
+
+    private final KeyScan scan;
+    private final RecordSource source;
+    private final RecordQuery query;
+    private final RecordDecoder decoder;
+    private Set<ScanWarning> reported = Set.of();
+    private EventFeed byOffset; // null until the stream has caught up
+    private EventChunk unsent; // null unless the memory budget has rejected it
+
+    KeyFeed(KeyScan scan, RecordSource source, RecordQuery query, RecordDecoder decoder) {
+        this.scan = scan;
+        this.source = source;
+        this.query = query;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public void addPosition(EventChunk chunk) {
+        chunk.addPosition(scan.cursor(), scan.positions());
+    }
+
+    @Override
+    public CompletableFuture<EventChunk> next(LongConsumer charge) {
+        if (unsent != null) {
+            return CompletableFuture.completedFuture(unsent).thenApply(chunk -> charged(chunk, charge));
+        }
+        if (byOffset != null || (scan.isDone() && !query.scans())) {
+            return fetch(charge);
+        }
+        EventChunk chunk = new EventChunk(query);
+        String before = scan.cursor();
+        return CompletableFuture.runAsync(() -> {}, source.after(scan.isDone() ? POLL_MS : 0))
+                .thenCompose(waited -> scan.step(FETCH_BYTES, record -> {
+                    chunk.addRecord(scan.cursor(), record);
+                    return chunk.hasRoom();
+                }))
+                .thenApply(done -> {
+                    if (!scan.warnings().equals(reported)) {
+                        reported = scan.warnings();
+                        chunk.addWarnings(scan.cursor(), reported);
+                    } else if (chunk.size() == 0 && !scan.cursor().equals(before)) {
+                        addPosition(chunk);
+                    }
+                    return charged(chunk, charge);
+                })
+                .exceptionallyCompose(failure -> KeySource.needsScan(failure) && !query.scans()
+                        ? fetch(charge)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<EventChunk> fetch(LongConsumer charge) {
+        if (byOffset == null) {
+            byOffset = new PartitionFeed(source, query, decoder, scan.positions());
+        }
+        return byOffset.next(charge);
+    }
+
+    /** Keeps the chunk if the charge fails with an {@link HttpError}, because the scan has passed its records. */
+    private EventChunk charged(EventChunk chunk, LongConsumer charge) {
+        unsent = chunk;
+        charge.accept(chunk.size());
+        unsent = null;
+        return chunk;
+    }
+}

@@ -1,0 +1,76 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.protocol.limit.ConcurrencyLimiter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads one page of records through the key index, within the limits of {@link RecordReading}. Used by one thread at a time. */
+final class KeyFilterReading {
+    private final Call call;
+    private final KeyScan scan;
+    private final RecordQuery query;
+    private final RecordPage page;
+    private final long startNs;
+
+    KeyFilterReading(Call call, KeyScan scan, RecordQuery query) {
+        this.call = call;
+        this.scan = scan;
+        this.query = query;
+        this.page = new RecordPage(query);
+        this.startNs = call.client().runtime().nowNs();
+    }
+
+    /**
+     * Returns the page, or empty if only a scan can find the records.
+     *
+     * @param mayBeEncoded whether the filter could also match the decoded form of other keys. The index is then used only
+     *     if the topic has the key as it is written in the filter
+     * @param readings limits the reads that are not small
+     */
+    CompletableFuture<Optional<Response>> read(boolean mayBeEncoded, ConcurrencyLimiter readings) {
+        return step(KeySource.SMALL_BYTES).thenCompose(first -> {
+            if (mayBeEncoded && !scan.hasFoundKey()) {
+                return scan.keyExists()
+                        .thenCompose(exists ->
+                                exists ? finish(readings) : CompletableFuture.completedFuture(Optional.empty()));
+            }
+            return finish(readings);
+        });
+    }
+
+    private CompletableFuture<Optional<Response>> finish(ConcurrencyLimiter readings) {
+        return isComplete()
+                ? respond()
+                : readings.submit(call.caller().principal(), this::readRest).thenCompose(done -> respond());
+    }
+
+    private CompletableFuture<Void> readRest() {
+        return step(RecordReading.LARGEST_BYTES)
+                .thenCompose(done -> isComplete() ? CompletableFuture.completedFuture(null) : readRest())
+                .exceptionally(failure -> {
+                    KeySource.requireOverQuota(failure);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> step(int maxBytes) {
+        return scan.step((int) Math.min(maxBytes, query.maxBytes() - scan.scannedBytes()), record -> {
+            page.add(record);
+            return !page.isFull();
+        });
+    }
+
+    private boolean isComplete() {
+        return scan.isDone()
+                || page.isFull()
+                || scan.scannedBytes() >= query.maxBytes()
+                || call.client().runtime().nowNs() - startNs > RecordReading.MAX_NS;
+    }
+
+    private CompletableFuture<Optional<Response>> respond() {
+        return CompletableFuture.completedFuture(
+                Optional.of(page.toResponse(scan.positions(), scan.cursor(), scan.coverage())));
+    }
+}

@@ -1,0 +1,78 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.config.RecordPart;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.limit.ConcurrencyLimiter;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves a key filter from the index where that finds the same records as a scan. A filter also matches decoded keys, but
+ * the index has only their bytes. Each method returns empty if the caller must scan. Immutable.
+ */
+record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery query, RecordDecoder decoder) {
+    /** @param readings limits the reads that are not small */
+    CompletableFuture<Optional<Response>> page(ConcurrencyLimiter readings) {
+        if (!usesIndex()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return KeyScan.open(new KeySource(call), source, query, decoder, false)
+                .thenCompose(scan -> new KeyFilterReading(call, scan, query).read(mayBeEncoded(), readings))
+                .exceptionally(KeyFilters::scanInstead);
+    }
+
+    CompletableFuture<Optional<EventFeed>> feed() {
+        if (!usesIndex()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return KeyScan.open(new KeySource(call), source, query, decoder, true)
+                .thenCompose(scan -> scan.keyExists()
+                        .thenApply(exists -> exists || !mayBeEncoded()
+                                ? Optional.<EventFeed>of(new KeyFeed(scan, source, query, decoder))
+                                : Optional.<EventFeed>empty()))
+                .exceptionally(KeyFilters::scanInstead);
+    }
+
+    private boolean usesIndex() {
+        // The starts at the end select few records of any key.
+        boolean start =
+                switch (query.start().kind()) {
+                    case EARLIEST, TIME -> true;
+                    case OFFSET, POSITIONS -> !query.scans();
+                    case KEY_CURSOR -> !query.start().fromSource();
+                    case LATEST, LAST, CURSOR -> false;
+                };
+        ClusterImage image = cluster.image();
+        return start
+                && query.filter().exactKey().isPresent()
+                && decoder.display().keys() == RecordDisplay.KeyFormat.TEXT
+                && cluster.hasKeyIndex(source.topic())
+                && !(decoder.isActive() && hasKeySchema(image, source.topic()));
+    }
+
+    private static boolean hasKeySchema(ClusterImage image, TopicImage topic) {
+        String subject = RecordPart.KEY
+                .configuredSubject(image.settings(topic))
+                .orElse(RecordPart.KEY.defaultSubject(topic.name()));
+        return image.schemas().subject(subject).isPresent();
+    }
+
+    /** Returns whether the filter could match a key that has a schema of another subject, or Kafka Connect's envelope. */
+    private boolean mayBeEncoded() {
+        return decoder.isActive()
+                || (decoder.display().payloads()
+                        && ValueFormat.JSON.isJson(call.query().text("key", "")));
+    }
+
+    private static <T> Optional<T> scanInstead(Throwable failure) {
+        if (KeySource.needsScan(failure)) {
+            return Optional.empty();
+        }
+        throw HttpError.unwrap(failure);
+    }
+}

@@ -1,0 +1,246 @@
+package io.braid.broker.http.record;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.Query;
+import io.braid.broker.http.record.KeySource.Found;
+import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.limit.ConcurrencyLimiter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Reads a page of a key's history, or the latest records of many keys, with whole values. Used by one thread at a time. */
+final class KeyReading {
+    private static final String TIME = "time:";
+    private static final String LAST = "last:";
+
+    private enum Direction {
+        FORWARD,
+        BACKWARD
+    }
+
+    private final Call call;
+    private final TopicImage topic;
+    private final KeySource source;
+    private final RecordDecoder decoder;
+    private final ValueFormat format;
+    private final ConcurrencyLimiter readings;
+    private long heldBytes;
+
+    /** @param readings limits the reads that are not small */
+    KeyReading(Call call, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
+        this.call = call;
+        this.topic = topic;
+        this.source = new KeySource(call);
+        this.decoder = decoder;
+        this.format = call.query().enumValue("as", ValueFormat.AUTO);
+        this.readings = readings;
+    }
+
+    CompletableFuture<Response> history(byte[] key) {
+        Query parameters = call.query();
+        boolean backward = parameters.enumValue("direction", Direction.FORWARD) == Direction.BACKWARD;
+        int limit = parameters.number("limit", HttpLimits.MAX_PAGE_ELEMENTS, 1, HttpLimits.MAX_PAGE_ELEMENTS);
+        String from = parameters.text("from", backward ? "latest" : "earliest");
+        KeyQuery query = KeyQuery.history(topic.name(), key, limit).backward(backward);
+        if (from.startsWith(LAST) || from.equals("latest")) {
+            int count = from.equals("latest") ? 0 : lastCount(from, backward);
+            if (!backward) {
+                return last(query, count);
+            }
+        } else if (from.startsWith(TIME)) {
+            long nowMs = call.client().runtime().wallMs();
+            query = query.fromTime(Math.max(0, Query.readTime(from.substring(TIME.length()), nowMs)));
+        } else if (!from.equals("earliest")) {
+            query = query.from(position(from, key));
+        } else if (backward) {
+            throw HttpError.invalid("from=earliest has no earlier records; omit from, or omit direction=backward");
+        }
+        return read(
+                query, pages -> isComplete(pages.get(0), limit), pages -> history(key, pages.get(0), backward, limit));
+    }
+
+    private static int lastCount(String from, boolean backward) {
+        if (backward) {
+            throw HttpError.invalid("from=" + from + " returns the oldest record first; with direction=backward,"
+                    + " omit from and set limit");
+        }
+        int count = from.matches(LAST + "[0-9]{1,4}") ? Integer.parseInt(from.substring(LAST.length())) : 0;
+        if (count < 1 || count > HttpLimits.MAX_PAGE_ELEMENTS) {
+            throw invalidStart(from);
+        }
+        return count;
+    }
+
+    private static KeyPosition position(String from, byte[] key) {
+        try {
+            return KeyPosition.parse(from, key);
+        } catch (IllegalArgumentException e) {
+            throw invalidStart(from);
+        }
+    }
+
+    private static HttpError invalidStart(String from) {
+        return HttpError.invalid("invalid from=" + from + "; use earliest, latest, time:2026-12-31T23:59:59Z,"
+                + " time:MILLISECONDS, time:15m, last:1 to last:" + HttpLimits.MAX_PAGE_ELEMENTS
+                + ", or the cursor of an earlier response for the same key");
+    }
+
+    /** Tries a small read, which needs no turn, and repeats it with the size of a page unless it is complete. */
+    private CompletableFuture<Response> read(
+            KeyQuery query, Predicate<List<Found>> complete, Function<List<Found>, Response> respond) {
+        return source.load(query.withLimits(query.maxRecords(), KeySource.SMALL_BYTES), decoder)
+                .thenCompose(pages -> complete.test(pages)
+                        ? CompletableFuture.completedFuture(respond.apply(pages))
+                        : readings.submit(call.caller().principal(), () -> readPage(query, respond))
+                                .exceptionallyCompose(failure -> {
+                                    KeySource.requireOverQuota(failure);
+                                    return call.client()
+                                            .offLoop(() -> CompletableFuture.completedFuture(respond.apply(pages)));
+                                }));
+    }
+
+    private CompletableFuture<Response> readPage(KeyQuery query, Function<List<Found>, Response> respond) {
+        return source.load(query.withLimits(query.maxRecords(), HttpLimits.MAX_PAGE_BYTES), decoder)
+                .thenApply(respond);
+    }
+
+    private static boolean isComplete(Found found, int limit) {
+        return !found.page().more() || found.records().size() == limit;
+    }
+
+    /** Reads forward from the last {@code count} records. If they are small, one backward read returns them. */
+    private CompletableFuture<Response> last(KeyQuery forward, int count) {
+        int limit = forward.maxRecords();
+        KeyQuery backward = forward.backward(true).withLimits(Math.max(1, count), KeySource.SMALL_BYTES);
+        return source.load(backward, decoder).thenCompose(pages -> {
+            Found newest = pages.get(0);
+            if (isComplete(newest, backward.maxRecords())) {
+                return CompletableFuture.completedFuture(
+                        history(forward.keys().get(0), reversed(newest, count), false, limit));
+            }
+            return readings.submit(call.caller().principal(), () -> rewind(backward, newest.page(), count)
+                    .thenCompose(start -> readPage(
+                            forward.from(start), all -> history(forward.keys().get(0), all.get(0), false, limit))));
+        });
+    }
+
+    /** Returns the position that is {@code count} records before the start of a backward page. */
+    private CompletableFuture<KeyPosition> rewind(KeyQuery backward, KeyPage page, int count) {
+        int left = count - page.records().size();
+        return left <= 0 || !page.more()
+                ? CompletableFuture.completedFuture(page.next())
+                : source.read(backward.from(page.next()).withLimits(left, HttpLimits.MAX_PAGE_BYTES))
+                        .thenCompose(result -> rewind(backward, result.page(), left));
+    }
+
+    /** Turns up to {@code count} records of a backward page from the end into the last page of a forward read. */
+    private static Found reversed(Found newest, int count) {
+        KeyPage page = newest.page();
+        Map<Integer, Long> end = new TreeMap<>(page.next().offsets());
+        newest.records().forEach(record -> end.merge(record.partition(), record.offset() + 1, Math::max));
+        List<IndexedRecord> records = new ArrayList<>(
+                newest.records().subList(0, Math.min(count, newest.records().size())));
+        Collections.reverse(records);
+        KeyPosition next = new KeyPosition(page.next().topicId(), end);
+        return new Found(new KeyPage(List.of(), next, false, page.pending(), page.version(), -1, -1), records);
+    }
+
+    private Response history(byte[] key, Found found, boolean backward, int limit) {
+        List<StoredRecord> records = new ArrayList<>(found.records().size());
+        for (IndexedRecord record : found.records()) {
+            if (records.size() == limit || (!records.isEmpty() && isFull())) {
+                break;
+            }
+            records.add(stored(record));
+        }
+        KeyPage page = found.page();
+        boolean all = records.size() == found.records().size();
+        KeyPosition next = all
+                ? page.next()
+                : new KeyPosition(page.next().topicId(), found.positionAfter(records.size(), backward));
+        Optional<String> version = all || backward ? page.version().map(KeyVersion::toString) : Optional.empty();
+        Response response = Response.json(out -> {
+            out.writeStartObject();
+            out.writeArrayFieldStart("records");
+            for (StoredRecord record : records) {
+                RecordJson.write(out, record, format);
+            }
+            out.writeEndArray();
+            out.writeStringField("cursor", next.toText(key));
+            out.writeBooleanField("end", all && !page.more());
+            writeState(out, version, page);
+            out.writeEndObject();
+        });
+        return version.isPresent() ? response.with("etag", '"' + version.get() + '"') : response;
+    }
+
+    CompletableFuture<Response> latest(List<byte[]> keys) {
+        return read(
+                KeyQuery.latest(topic.name(), keys),
+                pages -> pages.size() == keys.size() && isComplete(pages.get(keys.size() - 1), 1),
+                pages -> Response.json(out -> writeLatest(out, keys, pages)));
+    }
+
+    private void writeLatest(JsonGenerator out, List<byte[]> keys, List<Found> pages) throws IOException {
+        out.writeStartObject();
+        out.writeArrayFieldStart("keys");
+        int count = 0;
+        for (Found found : pages) {
+            if (!isComplete(found, 1) || (count > 0 && isFull())) {
+                break;
+            }
+            out.writeStartObject();
+            out.writeFieldName("key");
+            ValueFormat keyFormat = format == ValueFormat.BASE64 ? format : ValueFormat.TEXT;
+            keyFormat.write(out, StoredRecord.Bytes.of(ByteBuffer.wrap(keys.get(count++)), Integer.MAX_VALUE));
+            out.writeFieldName("record");
+            if (found.records().isEmpty()) {
+                out.writeNull();
+            } else {
+                RecordJson.write(out, stored(found.records().get(0)), format);
+            }
+            writeState(out, found.page().version().map(KeyVersion::toString), found.page());
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+        out.writeBooleanField("end", count == keys.size());
+        out.writeEndObject();
+    }
+
+    private static void writeState(JsonGenerator out, Optional<String> version, KeyPage page) throws IOException {
+        if (version.isPresent()) {
+            out.writeStringField("version", version.get());
+        }
+        if (page.pending()) {
+            out.writeBooleanField("openTransaction", true);
+        }
+    }
+
+    private StoredRecord stored(IndexedRecord record) {
+        StoredRecord stored = record.stored(Fetched.MAX_BYTES, decoder);
+        heldBytes += stored.heldBytes();
+        return stored;
+    }
+
+    /** Decoding can multiply both the size and the time of a page. */
+    private boolean isFull() {
+        return heldBytes > HttpLimits.MAX_PAGE_BYTES || !decoder.hasTime();
+    }
+}

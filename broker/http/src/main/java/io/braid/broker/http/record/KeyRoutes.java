@@ -1,0 +1,140 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.config.RecordPart;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.Route;
+import io.braid.image.TopicImage;
+import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+
+/**
+ * The routes that read and append by key. A path cannot carry every key, so each route with a key in its path has a twin
+ * with the key in its body. Thread-safe.
+ *
+ * @param readings limits the reads that are not small
+ */
+record KeyRoutes(
+        Cluster cluster,
+        RecordSchemas schemas,
+        RecordBodies bodies,
+        ProducerIdPool writers,
+        ConcurrencyLimiter readings) {
+    private static final String TOPIC = "/v1/topics/{topic}";
+    private static final Set<String> READ = Set.of(
+            "as", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD, RecordDecoder.PARAMETER, "keySchema", "keyMessage");
+
+    List<Route> routes() {
+        Set<String> history = new HashSet<>(READ);
+        history.addAll(List.of("from", "direction", "limit"));
+        return List.of(
+                new Route("GET", TOPIC + "/keys/{key}", history, this::historyOfPath, query -> true),
+                new Route("POST", TOPIC + "/history", history, this::historyOfBody),
+                new Route("POST", TOPIC + "/latest", READ, this::latest),
+                new Route("POST", TOPIC + "/keys/{key}", RecordEncoder.PARAMETERS, this::append),
+                new Route("POST", TOPIC + "/keys", RecordEncoder.PARAMETERS, this::append));
+    }
+
+    private CompletableFuture<Response> historyOfPath(Call call) {
+        if (call.request().header(HttpHeaderNames.ACCEPT).orElse("").equals("text/event-stream")) {
+            throw new HttpError(
+                    HttpResponseStatus.NOT_ACCEPTABLE,
+                    "NOT_ACCEPTABLE",
+                    "a history is not available as text/event-stream; follow the key at /v1/topics/"
+                            + call.path("topic") + "/records?key=KEY");
+        }
+        return cluster.withTopic(call, topic -> {
+            KeyReading reading = reading(call, topic);
+            byte[] key = call.key().orElseThrow();
+            return RecordEncoder.encodesKeys(call, cluster.image())
+                    ? call.client()
+                            .offLoop(() -> RecordEncoder.of(call, schemas))
+                            .thenCompose(encoder -> reading.history(encoder.encode(RecordPart.KEY, key, List.of(), "")))
+                    : reading.history(key);
+        });
+    }
+
+    private CompletableFuture<Response> historyOfBody(Call call) {
+        KeyReading reading = reading(call, cluster.topic(call));
+        return parse(call, (body, encoder) -> List.of(RecordParser.parseKey(body, encoder::encode)))
+                .thenCompose(keys -> reading.history(keys.get(0)));
+    }
+
+    private CompletableFuture<Response> latest(Call call) {
+        KeyReading reading = reading(call, cluster.topic(call));
+        return parse(
+                        call,
+                        (body, encoder) -> RecordParser.parseKeys(body, HttpLimits.MAX_PAGE_ELEMENTS, encoder::encode))
+                .thenCompose(reading::latest);
+    }
+
+    private CompletableFuture<List<byte[]>> parse(
+            Call call, BiFunction<InputStream, RecordEncoder, List<byte[]>> parser) {
+        cluster.authorize(call, AclOperation.READ, call.path("topic"));
+        return bodies.parse(call, parser, key -> key.length);
+    }
+
+    private KeyReading reading(Call call, TopicImage topic) {
+        return new KeyReading(call, topic, RecordDecoder.of(call, schemas), readings);
+    }
+
+    private CompletableFuture<Response> append(Call call) {
+        cluster.authorize(call, AclOperation.WRITE, call.path("topic"));
+        return bodies.parse(call, (body, encoder) -> withOneKey(call, body, encoder), NewRecord::heldBytes)
+                .thenCompose(records -> {
+                    TopicImage topic = cluster.topic(call);
+                    return new KeyAppend(
+                                    new KeySource(call),
+                                    topic,
+                                    keyOf(records.get(0)),
+                                    call.preconditions(),
+                                    version -> RecordWriting.ofKey(call.client(), writers, topic, records, version))
+                            .write(cluster.hasKeyIndex(topic));
+                });
+    }
+
+    /** Parses the records, and gives those without a key the key in the path. */
+    private static List<NewRecord> withOneKey(Call call, InputStream body, RecordEncoder encoder) {
+        List<NewRecord> given = RecordParser.parse(body, call.client().runtime().wallMs(), encoder::encode);
+        byte[] key = call.key()
+                .map(bytes -> encoder.encode(RecordPart.KEY, bytes, List.of(), ""))
+                .orElseGet(() -> keyOf(given.get(0)));
+        if (key == null) {
+            throw HttpError.invalid("key is missing; give each record a key, or put the key in the path");
+        }
+        List<NewRecord> records = new ArrayList<>(given.size());
+        for (NewRecord one : given) {
+            byte[] own = keyOf(one);
+            if (!Arrays.equals(own, key) && (own != null || call.key().isEmpty())) {
+                throw HttpError.invalid("record " + records.size() + " has another key than "
+                        + (call.key().isPresent() ? "the path" : "record 0")
+                        + "; to write several keys, post to /v1/topics/" + call.path("topic") + "/records");
+            }
+            SimpleRecord record = one.record();
+            records.add(new NewRecord(
+                    one.partition(),
+                    new SimpleRecord(record.timestamp(), ByteBuffer.wrap(key), record.value(), record.headers())));
+        }
+        return records;
+    }
+
+    private static byte[] keyOf(NewRecord record) {
+        return Utils.toNullableArray(record.record().key());
+    }
+}

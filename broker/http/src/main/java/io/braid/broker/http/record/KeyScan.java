@@ -1,0 +1,187 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.record.KeySource.Found;
+import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.keys.KeyQuery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Finds the records of a {@link RecordQuery} with an exact key through the index. If the query fetches by offset, the
+ * records and positions are those of a fetch: they end at the last stable offsets. Otherwise the position names only the
+ * partitions that have the key. Used by one thread at a time.
+ */
+final class KeyScan {
+    /** The limit for a step whose records may not match. Its bytes are limited too. */
+    private static final int MAX_FILTERED_RECORDS = 10_000;
+
+    private final KeySource source;
+    private final TopicImage topic;
+    private final RecordQuery query;
+    private final RecordDecoder decoder;
+    private final byte[] key;
+    private final Map<Integer, Long> next = new TreeMap<>();
+
+    /** The offsets at which the scan stops. Empty for a wide read, and until the first step for a single partition. */
+    private final Map<Integer, Long> ends = new TreeMap<>();
+
+    /** The partitions that are not selected or have reached their end. */
+    private final Set<Integer> skipped = new HashSet<>();
+
+    private long fromMs = KeyQuery.NO_TIME;
+    private boolean fromStart;
+    private boolean exhausted;
+    private boolean pending;
+    private long scannedBytes;
+    private long scannedRecords;
+
+    private KeyScan(KeySource source, TopicImage topic, RecordQuery query, RecordDecoder decoder) {
+        this.source = source;
+        this.topic = topic;
+        this.query = query;
+        this.decoder = decoder;
+        this.key = query.filter().exactKey().orElseThrow();
+    }
+
+    /**
+     * Resolves the start of a query.
+     *
+     * @param reportsStart whether the caller needs the position before the first step, which can otherwise clamp it
+     */
+    static CompletableFuture<KeyScan> open(
+            KeySource source, RecordSource partitions, RecordQuery query, RecordDecoder decoder, boolean reportsStart) {
+        KeyScan scan = new KeyScan(source, partitions.topic(), query, decoder);
+        RecordQuery.Start start = query.start();
+        boolean byTime = start.kind() == RecordQuery.StartKind.TIME;
+        if (query.scans()) {
+            scan.next.putAll(start.positions());
+            scan.fromMs = byTime ? Math.max(0, start.number()) : start.cursor().fromMs();
+            scan.fromStart = scan.next.isEmpty() && scan.fromMs == KeyQuery.NO_TIME;
+        } else if (query.selection().size() == 1 && !byTime && !start.fromSource() && !reportsStart) {
+            int partition = query.selection().first();
+            scan.next.put(partition, start.positions().getOrDefault(partition, start.number()));
+        } else {
+            return RecordReading.range(partitions, start, query.partitions()).thenApply(range -> {
+                scan.next.putAll(range.from());
+                scan.ends.putAll(range.ends());
+                scan.fromStart = range.fromStart();
+                return scan;
+            });
+        }
+        return CompletableFuture.completedFuture(scan);
+    }
+
+    /** Returns whether any partition has a record with exactly this key. Fails if the index cannot be used. */
+    CompletableFuture<Boolean> keyExists() {
+        return source.read(KeyQuery.latest(topic.name(), List.of(key)))
+                .thenApply(result -> !result.page().records().isEmpty());
+    }
+
+    /** Reads the next records, and passes the matching ones to a sink until it returns false. */
+    CompletableFuture<Void> step(int maxBytes, Predicate<StoredRecord> sink) {
+        Map<Integer, Long> position = new TreeMap<>(next);
+        skipped.forEach(partition -> position.put(partition, Long.MAX_VALUE));
+        KeyQuery read = new KeyQuery(
+                topic.name(),
+                List.of(key),
+                query.selection().size() == 1 ? query.selection().first() : KeyQuery.ALL_PARTITIONS,
+                false,
+                fromMs == KeyQuery.NO_TIME ? Optional.of(new KeyPosition(topic.id(), position)) : Optional.empty(),
+                fromMs,
+                query.filter().isOnlyKey() ? query.limit() : MAX_FILTERED_RECORDS,
+                maxBytes);
+        return source.load(read, decoder).thenAccept(found -> consume(found.get(0), sink));
+    }
+
+    private void consume(Found found, Predicate<StoredRecord> sink) {
+        KeyPage page = found.page();
+        if (fromMs != KeyQuery.NO_TIME) {
+            fromMs = KeyQuery.NO_TIME;
+            next.putAll(found.positionAfter(0, false));
+        } else if (ends.isEmpty() && !query.scans()) {
+            int partition = query.selection().first();
+            long from = Math.min(Math.max(next.get(partition), page.logStartOffset()), page.lastStableOffset());
+            next.put(partition, from);
+            ends.put(partition, page.lastStableOffset());
+            fromStart = from == page.logStartOffset();
+        }
+        pending = page.pending();
+        exhausted = false;
+        int left = found.records().size();
+        for (IndexedRecord record : found.records()) {
+            left--;
+            if (record.offset() >= endOf(record.partition())) {
+                skipped.add(record.partition());
+                next.computeIfPresent(record.partition(), (partition, offset) -> ends.get(partition));
+                continue;
+            }
+            next.put(record.partition(), record.offset() + 1);
+            scannedRecords++;
+            scannedBytes += record.sizeInBytes();
+            boolean matches = query.filter().isOnlyKey()
+                    || record.isTooLarge()
+                    || query.filter().matches(record, decoder);
+            if ((matches && !sink.test(record.stored(query.maxValue(), decoder))) || !decoder.hasTime()) {
+                exhausted = left == 0 && !page.more() && query.scans();
+                return;
+            }
+        }
+        exhausted = !page.more();
+        if (exhausted && !query.scans()) {
+            next.putAll(ends);
+            return;
+        }
+        page.next().offsets().forEach((partition, offset) -> {
+            if (endOf(partition) > 0) {
+                next.merge(partition, Math.min(offset, endOf(partition)), Math::max);
+            }
+        });
+    }
+
+    /** Returns 0 for a partition that is not selected. */
+    private long endOf(int partition) {
+        return query.scans() && query.selection().contains(partition)
+                ? Long.MAX_VALUE
+                : ends.getOrDefault(partition, 0L);
+    }
+
+    /** Returns whether another step would find nothing now. */
+    boolean isDone() {
+        return exhausted || (!ends.isEmpty() && next.equals(ends));
+    }
+
+    boolean hasFoundKey() {
+        return scannedRecords > 0;
+    }
+
+    long scannedBytes() {
+        return scannedBytes;
+    }
+
+    /** Returns the next offset in each partition, or no offsets for a wide read. */
+    Map<Integer, Long> positions() {
+        return query.scans() ? Map.of() : next;
+    }
+
+    String cursor() {
+        return query.scans() ? RecordQuery.keyCursor(next, fromMs) : Positions.text(next);
+    }
+
+    Set<ScanWarning> warnings() {
+        return query.scans() && exhausted && pending ? Set.of(ScanWarning.OPEN_TRANSACTION) : Set.of();
+    }
+
+    RecordPage.Coverage coverage() {
+        Set<ScanWarning> warnings = warnings();
+        return new RecordPage.Coverage(
+                scannedBytes, scannedRecords, fromStart, isDone() && warnings.isEmpty(), warnings);
+    }
+}

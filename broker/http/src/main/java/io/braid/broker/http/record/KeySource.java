@@ -1,0 +1,160 @@
+package io.braid.broker.http.record;
+
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReadException;
+import io.braid.protocol.keys.KeyReader;
+import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.KeyResult;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Reads by key for one request. A small read of warm data that this broker leads never leaves the listener's event loop.
+ * Thread-safe.
+ */
+final class KeySource implements KeyReader.Transport {
+    /** The size of the records that a request may read without waiting for a turn, and format on the event loop. */
+    static final int SMALL_BYTES = 32 << 10;
+
+    /** The error code for a topic whose index is incomplete. */
+    private static final String BUILDING = "KEY_INDEX_BUILDING";
+
+    private static final long TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(RecordReading.MAX_NS);
+
+    /** This broker reads the shards that it leads, and names the leaders of the others. */
+    private static final List<Integer> THIS_BROKER = List.of(KeyApis.ANY_BROKER);
+
+    private final Client client;
+    private final EventExecutor loop;
+    private final Lease memory;
+
+    /** The page of one key, with records whose schemas are loaded. */
+    record Found(KeyPage page, List<IndexedRecord> records) {
+        /** Returns the position of a reader who has consumed only the first records of the page. */
+        Map<Integer, Long> positionAfter(int count, boolean backward) {
+            Map<Integer, Long> position = new TreeMap<>(page.next().offsets());
+            for (int i = records.size() - 1; i >= count; i--) {
+                position.put(records.get(i).partition(), records.get(i).offset() + (backward ? 1 : 0));
+            }
+            return position;
+        }
+    }
+
+    KeySource(Call call) {
+        this.client = call.client();
+        this.memory = call.memory();
+        this.loop = call.request().peer().loop();
+    }
+
+    /** Returns whether a scan may succeed where a read has failed: without a complete index, or beyond a limit of the index. */
+    static boolean needsScan(Throwable failure) {
+        return Errors.maybeUnwrapException(failure) instanceof HttpError error
+                && (error.code().equals(BUILDING) || !error.isRetriable());
+    }
+
+    /** Rethrows any failure but an exceeded quota, after which the client still gets the records that it was charged for. */
+    static void requireOverQuota(Throwable failure) {
+        HttpError error = HttpError.unwrap(failure);
+        if (!error.code().equals(Errors.THROTTLING_QUOTA_EXCEEDED.name())) {
+            throw error;
+        }
+    }
+
+    /** Completes on the event loop, and fails with an {@link HttpError}. */
+    CompletableFuture<KeyResult> read(KeyQuery query) {
+        CompletableFuture<KeyResult> result = loop.inEventLoop()
+                ? KeyReader.read(query, this, TIMEOUT_MS, false)
+                : CompletableFuture.completedFuture(query)
+                        .thenComposeAsync(same -> KeyReader.read(same, this, TIMEOUT_MS, false), loop);
+        return result.isDone() && !result.isCompletedExceptionally()
+                ? result
+                : result.exceptionally(failure -> {
+                    throw errorOf(failure);
+                });
+    }
+
+    /** Reads records for a response. Completes on an HTTP thread, unless they are few and need no decoding. */
+    CompletableFuture<List<Found>> load(KeyQuery query, RecordDecoder decoder) {
+        return read(query).thenCompose(result -> {
+            List<Found> pages = new ArrayList<>(result.pages().size());
+            List<IndexedRecord> all = new ArrayList<>();
+            long bytes = 0;
+            for (KeyPage page : result.pages()) {
+                byte[] key = query.keys().get(pages.size());
+                List<IndexedRecord> records = new ArrayList<>(page.records().size());
+                for (KeyRecord record : page.records()) {
+                    records.add(new IndexedRecord(key, record));
+                    bytes += record.chargedBytes();
+                }
+                pages.add(new Found(page, records));
+                all.addAll(records);
+            }
+            if (query.maxBytes() <= SMALL_BYTES && bytes <= SMALL_BYTES && !decoder.decodesAny(all)) {
+                decoder.restartClock();
+                return CompletableFuture.completedFuture(pages);
+            }
+            if (query.maxBytes() <= SMALL_BYTES) {
+                memory.add(bytes); // a first record may exceed the limit, and nothing else bounds such reads
+            }
+            return client.offLoop(() -> decoder.prepare(all)).thenApply(prepared -> pages);
+        });
+    }
+
+    private static HttpError errorOf(Throwable failure) {
+        if (!(Errors.maybeUnwrapException(failure) instanceof KeyReadException cause)) {
+            return HttpError.unwrap(failure);
+        }
+        if (cause.isBuilding()) {
+            return new HttpError(HttpResponseStatus.SERVICE_UNAVAILABLE, BUILDING, cause.getMessage())
+                    .withNumber("percent", cause.buildPercent())
+                    .with("retry-after", "1");
+        }
+        if (cause.error() == KeyReadException.FOREIGN_POSITION) {
+            return new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", cause.getMessage());
+        }
+        return cause.error() == Errors.THROTTLING_QUOTA_EXCEEDED
+                ? RecordSource.overQuota()
+                : HttpError.of(cause.error(), cause.getMessage());
+    }
+
+    @Override
+    public List<Integer> guessLeaders(List<byte[]> keys) {
+        return THIS_BROKER;
+    }
+
+    @Override
+    public CompletableFuture<ReadKeysResponse> send(ReadKeysRequest request) {
+        if (client.isClosed()) {
+            return CompletableFuture.failedFuture(HttpError.of(Errors.REQUEST_TIMED_OUT));
+        }
+        return client.requestOnLoop(request, KeyApis.VERSION)
+                .handle((response, failure) -> failure == null
+                        ? (ReadKeysResponse) response
+                        : KeyReader.lost(HttpError.unwrap(failure).getMessage()));
+    }
+
+    @Override
+    public void schedule(long delayMs, Runnable task) {
+        var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public long nowMs() {
+        return client.runtime().monotonicMs();
+    }
+}

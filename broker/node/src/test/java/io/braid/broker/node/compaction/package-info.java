@@ -1,0 +1,2 @@
+/** Tests compacted topics on running nodes. */
+package io.braid.broker.node.compaction;

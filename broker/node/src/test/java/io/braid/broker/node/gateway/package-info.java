@@ -1,0 +1,2 @@
+/** Tests gateways on running nodes. */
+package io.braid.broker.node.gateway;

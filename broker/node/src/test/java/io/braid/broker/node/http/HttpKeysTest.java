@@ -1,0 +1,480 @@
+package io.braid.broker.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.braid.broker.access.Caller;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestHttpClient.Reply;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests reads and appends by key over HTTP, and that key filters find the same records with and without an index. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HttpKeysTest {
+    private static final String INDEX = "'key.index': 'true'";
+    private static final String PLACED = INDEX + ", 'key.partitioner': 'murmur2'";
+    private static final long T0 = System.currentTimeMillis() - 3_600_000;
+
+    private TestNode node;
+    private TestHttpClient http;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        node = TestNode.start(data);
+        http = new TestHttpClient(node.adminAddress());
+        create("errors", 2, INDEX);
+        create("unindexed", 1, "");
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    /** Creates a topic, and returns its path once its index is ready. */
+    private String create(String topic, int partitions, String settings) throws Exception {
+        Reply created = http.post(
+                "/v1/topics",
+                "{'name': '" + topic + "', 'partitions': " + partitions + ", 'settings': {" + settings + "}}");
+        assertThat(created.status()).as(created.text()).isEqualTo(201);
+        if (!settings.isEmpty()) {
+            awaitIndex("/v1/topics/" + topic);
+        }
+        return "/v1/topics/" + topic;
+    }
+
+    private void awaitIndex(String topic) {
+        Waits.await("the index is ready")
+                .until(
+                        () -> ok(http.get(topic)).path("keyIndex").toString(),
+                        "{\"state\":\"ready\",\"percent\":100}"::equals);
+    }
+
+    private static JsonNode ok(Reply reply) {
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+        return reply.json();
+    }
+
+    private static List<String> values(Iterable<JsonNode> records) {
+        List<String> values = new ArrayList<>();
+        records.forEach(record -> values.add(record.get("value").asText()));
+        return values;
+    }
+
+    private List<String> values(String path) throws Exception {
+        return values(ok(http.get(path)).get("records"));
+    }
+
+    /** Follows the cursors to the end. */
+    private List<JsonNode> allPages(String path, String from) throws Exception {
+        List<JsonNode> records = new ArrayList<>();
+        for (JsonNode page = ok(http.get(path + "&from=" + from)); ; ) {
+            page.get("records").forEach(records::add);
+            if (page.get("end").asBoolean()) {
+                return records;
+            }
+            page = ok(http.get(path + "&from=" + page.get("cursor").asText()));
+        }
+    }
+
+    /** Writes record i with timestamp T0 + i. Every third has key a, and the partitions take turns. */
+    private void fill(String topic, int count, int partitions, String padding) throws Exception {
+        List<String> records = IntStream.range(0, count)
+                .mapToObj(i -> "{'key': '" + (i % 3 == 0 ? "a" : "ab") + "', 'value': '" + i + padding
+                        + "', 'partition': " + i / 3 % partitions + ", 'timestamp': " + (T0 + i)
+                        + ", 'headers': {'odd': '" + i % 2 + "'}}")
+                .toList();
+        ok(http.post(topic + "/records", "{'records': " + records + "}"));
+    }
+
+    private KafkaProducer<byte[], byte[]> openTransaction(String topic, String key, String value) {
+        KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", topic);
+        producer.initTransactions();
+        producer.beginTransaction();
+        var unused = producer.send(new ProducerRecord<>(topic, 0, key.getBytes(UTF_8), value.getBytes(UTF_8)));
+        producer.flush();
+        return producer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 300})
+    void keyFilterFindsTheSameRecordsWithAnIndex(int partitions) throws Exception {
+        String scanned = create("scanned-" + partitions, partitions, "");
+        String indexed = create("indexed-" + partitions, partitions, INDEX);
+        for (String topic : List.of(scanned, indexed)) {
+            fill(topic, 600, Math.min(partitions, 3), "-".repeat(200));
+            ok(http.send("DELETE", topic + "/records?partition=0&before=7", ""));
+        }
+        List<String> queries = new ArrayList<>(List.of(
+                "key=a&limit=1000",
+                "key=missing",
+                "key=a*&limit=1000",
+                "key=a&value=33",
+                "key=a&header=odd:1&limit=1000&maxValue=2&as=base64",
+                "key=a&partition=0&from=100",
+                "key=a&partition=0&from=99999",
+                "key=a&partition=0&limit=5",
+                "key=a&from=time:" + (T0 + 500)));
+        if (partitions > 1) {
+            queries.add("key=a&partition=1-2&limit=1000");
+        }
+        if (partitions < 300) {
+            queries.addAll(List.of("key=a&from=0:150&limit=1000", "key=a&from=last:10", "key=a&from=latest"));
+        }
+
+        for (String query : queries) {
+            Reply expected = http.get(scanned + "/records?" + query);
+            Reply actual = http.get(indexed + "/records?" + query);
+            boolean wide = partitions == 300 && !query.contains("partition");
+            assertThat(comparable(actual, wide)).as(query).isEqualTo(comparable(expected, wide));
+            assertThat(actual.header("etag").split("@", -1)[0])
+                    .isEqualTo(expected.header("etag").split("@", -1)[0]);
+        }
+        for (String paging : List.of("limit=7", "maxBytes=1000")) {
+            assertThat(allPages(indexed + "/records?key=a&" + paging, "earliest"))
+                    .hasSizeGreaterThan(190)
+                    .containsExactlyElementsOf(
+                            ok(http.get(indexed + "/records?key=a&limit=1000")).get("records"));
+        }
+        JsonNode rare = ok(http.get(indexed + "/records?key=missing"));
+        assertThat(rare.get("scannedRecords").asInt()).as("the index is used").isZero();
+    }
+
+    /** Omits the measures of the work and the topic id. A wide scan orders records only within their partition. */
+    private static JsonNode comparable(Reply reply, boolean wide) {
+        ObjectNode page = (ObjectNode) ok(reply);
+        page.remove(List.of("scannedBytes", "scannedRecords"));
+        page.put("cursor", wide ? "" : page.get("cursor").asText().split("@", -1)[0]);
+        if (wide) {
+            List<JsonNode> records = new ArrayList<>();
+            page.get("records").forEach(records::add);
+            records.sort(
+                    Comparator.comparingLong(record -> record.get("timestamp").asLong()));
+            page.putArray("records").addAll(records);
+        }
+        return page;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void streamCatchesUpThroughTheIndexAndFollows(int partitions) throws Exception {
+        String topic = create("streamed-" + partitions, partitions, INDEX);
+        fill(topic, 9, partitions, "");
+        String cursor =
+                ok(http.get(topic + "/records?key=a&limit=1")).get("cursor").asText();
+
+        try (var follower = new RecordStreamFollower(http, topic + "/records?key=a&from=" + cursor)) {
+            Waits.await("the old records arrive").until(() -> follower.records().size() == 2);
+            ok(http.post(topic + "/keys/b", "{'value': 'other'}"));
+            ok(http.post(topic + "/keys/a", "{'value': 'new'}"));
+
+            Waits.await("the new record arrives").until(() -> follower.records().size() > 2);
+            assertThat(values(follower.records())).containsExactly("3", "6", "new");
+        }
+    }
+
+    @Test
+    void cursorOfTheIndexStartsOverWithAWarningWhenTheIndexIsGone() throws Exception {
+        String topic = create("dropped", 300, INDEX);
+        fill(topic, 9, 1, "");
+        String cursor =
+                ok(http.get(topic + "/records?key=a&limit=1")).get("cursor").asText();
+
+        assertThat(http.send("PATCH", topic, "{'settings': {'key.index': null}}")
+                        .status())
+                .isEqualTo(204);
+
+        JsonNode page = ok(http.get(topic + "/records?key=a&from=" + cursor));
+        assertThat(values(page.get("records"))).containsExactly("0", "3", "6");
+        assertThat(page.findValuesAsText("code")).containsExactly("RECORDS_REPEATED");
+        assertThat(ok(http.get(topic)).has("keyIndex")).isFalse();
+    }
+
+    @Test
+    void keyFilterStillMatchesDecodedKeys() throws Exception {
+        String topic = create("decoded", 1, INDEX);
+        ok(http.post(topic + "/records", "{'key': {'base64': 'AAAAKg=='}, 'value': 'number'}"));
+        ok(http.post(topic + "/records", "{'key': {'schema': null, 'payload': 7}, 'value': 'envelope'}"));
+        assertThat(values(topic + "/records?key=42&keyAs=integer")).containsExactly("number");
+        assertThat(values(topic + "/records?key=7&payload")).containsExactly("envelope");
+
+        // The other tests need an empty registry, because any schema makes a filter scan for a missing key.
+        String subject = "/subjects/decoded-key";
+        ok(http.post(subject + "/versions", "{'schema': '\\'string\\''}"));
+        try {
+            ok(http.post(topic + "/keys/%22ann%22?keySchema=latest", "{'value': 'encoded'}"));
+            ok(http.post(topic + "/keys/ann", "{'value': 'plain'}"));
+
+            assertThat(values(topic + "/records?key=ann")).containsExactly("encoded", "plain");
+            JsonNode history = ok(http.get(topic + "/keys/%22ann%22?keySchema=latest"));
+            assertThat(values(history.get("records"))).containsExactly("encoded");
+            assertThat(history.at("/records/0/decodedKey").toString()).contains("ann");
+        } finally {
+            ok(http.send("DELETE", subject, ""));
+            ok(http.send("DELETE", subject + "?permanent=true", ""));
+        }
+    }
+
+    @Test
+    void openTransactionHidesItsKeyFromHistoriesAndLaterRecordsFromFilters() throws Exception {
+        String topic = create("undecided", 1, INDEX);
+        String version = http.post(topic + "/keys/a", "{'value': 'first'}").header("etag");
+        try (var producer = openTransaction("undecided", "a", "aborted")) {
+            ok(http.post(topic + "/keys/b", "{'value': 'other'}"));
+
+            assertThat(values(topic + "/keys/b")).containsExactly("other");
+            assertThat(ok(http.get(topic + "/keys/a")).path("openTransaction").asBoolean())
+                    .isTrue();
+            Reply filtered = http.get(topic + "/records?key=b");
+            assertThat(ok(filtered).get("records")).isEmpty();
+            assertThat(filtered.header("etag")).startsWith("\"1@");
+
+            assertThat(http.post(topic + "/keys/a", "{'value': 1}", "if-match", version)
+                            .status())
+                    .isEqualTo(503);
+
+            producer.abortTransaction();
+        }
+        Waits.await("the abort is complete")
+                .until(() -> !ok(http.get(topic + "/keys/a")).has("openTransaction"));
+        ok(http.post(topic + "/keys/a", "{'value': 'second'}", "if-match", version));
+        assertThat(values(topic + "/keys/a")).containsExactly("first", "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void historyIsReadInBothDirectionsFromAnyStart(int partitions) throws Exception {
+        String topic = create("history-" + partitions, partitions, INDEX);
+        fill(topic, 15, partitions, "");
+        String key = topic + "/keys/a";
+
+        assertThat(values(key)).containsExactly("0", "3", "6", "9", "12");
+        assertThat(values(allPages(key + "?limit=2", "earliest"))).containsExactly("0", "3", "6", "9", "12");
+        assertThat(values(allPages(key + "?limit=2&direction=backward", "latest")))
+                .containsExactly("12", "9", "6", "3", "0");
+        assertThat(values(allPages(key + "?limit=1", "last:2"))).containsExactly("9", "12");
+        assertThat(values(key + "?from=last:9")).hasSize(5);
+        assertThat(values(key + "?from=time:" + (T0 + 6))).containsExactly("6", "9", "12");
+        assertThat(values(key + "?direction=backward&from=time:" + (T0 + 6))).containsExactly("3", "0");
+        assertThat(values(topic + "/keys/missing")).isEmpty();
+
+        List<String> cursors = new ArrayList<>();
+        for (String from : List.of("earliest", "latest", "last:1")) {
+            cursors.add(ok(http.get(key + "?from=" + from)).get("cursor").asText());
+        }
+        ok(http.post(key, "{'value': 'new'}"));
+        for (String cursor : cursors) {
+            assertThat(values(key + "?from=" + cursor)).containsExactly("new");
+        }
+        assertThat(http.get(key + "b?from=" + cursors.get(0)).text()).contains("for the same key");
+        assertThat(http.get(key, "accept", "text/event-stream").text()).contains("records?key=");
+        assertThat(http.get("/v1/topics/errors/keys/a?from=" + cursors.get(0)).status())
+                .isEqualTo(410);
+    }
+
+    @Test
+    void largeValuesArriveWholeInSeveralPages() throws Exception {
+        String topic = create("large", 1, INDEX);
+        List<String> written =
+                IntStream.range(0, 7).mapToObj(i -> i + "x".repeat(900_000)).toList();
+        List<String> keys = new ArrayList<>();
+        for (String value : written) {
+            ok(http.post(topic + "/keys/a", "{'value': '" + value + "'}"));
+            ok(http.post(topic + "/keys/" + keys.size(), "{'value': '" + value + "'}"));
+            keys.add("'" + keys.size() + "'");
+        }
+
+        Reply first = http.get(topic + "/keys/a");
+        assertThat(ok(first).get("end").asBoolean()).isFalse();
+        assertThat(first.header("etag")).as("the version of an unread end").isEmpty();
+        assertThat(values(allPages(topic + "/keys/a?as=text", "earliest")).equals(written))
+                .isTrue();
+        assertThat(values(allPages(topic + "/keys/a?as=text", "last:6")).equals(written.subList(1, 7)))
+                .isTrue();
+        JsonNode latest = ok(http.post(topic + "/latest", "{'keys': " + keys + "}"));
+        assertThat(latest.get("end").asBoolean()).isFalse();
+        assertThat(values(latest.findValues("record")).equals(written.subList(0, 4)))
+                .isTrue();
+    }
+
+    @Test
+    void readerOverItsQuotaGetsTheRecordsThatItWasChargedFor() throws Exception {
+        String topic = create("limited", 1, INDEX);
+        fill(topic, 300, 1, "-".repeat(1000));
+        String quota =
+                "{'entity': {'client-id': '" + Caller.HTTP_CLIENT_ID + "'}, 'limits': {'consumer_byte_rate': %s}}";
+        for (String path : List.of("/keys/a", "/records?key=a")) {
+            assertThat(http.send("PATCH", "/v1/quotas", quota.formatted(5_000)).status())
+                    .isEqualTo(204);
+            try {
+                JsonNode page = Waits.await("the quota allows a read")
+                        .until(() -> http.get(topic + path), reply -> reply.status() != 429)
+                        .json();
+                assertThat(page.get("records")).as(path + page).isNotEmpty();
+                assertThat(page.get("end").asBoolean()).isFalse();
+            } finally {
+                assertThat(http.send("PATCH", "/v1/quotas", quota.formatted("null"))
+                                .status())
+                        .isEqualTo(204);
+            }
+        }
+    }
+
+    @Test
+    void keyFilterReportsTheEndOfAPartitionThatCannotHaveTheKey() throws Exception {
+        String topic = create("elsewhere", 2, PLACED);
+        int other = 1
+                - ok(http.post(topic + "/keys/a", "{'value': 1}"))
+                        .at("/records/0/partition")
+                        .asInt();
+        ok(http.post(topic + "/records", "{'value': 1, 'partition': " + other + "}"));
+
+        assertThat(ok(http.get(topic + "/records?key=a&partition=" + other))
+                        .get("next")
+                        .toString())
+                .isEqualTo("{\"" + other + "\":1}");
+        assertThat(ok(http.get(topic + "/records?key=a")).get("next").toString())
+                .isEqualTo("{\"0\":1,\"1\":1}");
+    }
+
+    @Test
+    void anyBytesCanBeAKey() throws Exception {
+        String topic = create("bytes", 4, PLACED);
+        List<byte[]> keys = new ArrayList<>();
+        for (String text : List.of("", "/", "..", "a+b c*", "🌻", "k".repeat(20_000))) {
+            keys.add(text.getBytes(UTF_8));
+        }
+        keys.add(new byte[] {0, -1, '%'});
+        List<String> inJson = new ArrayList<>();
+        for (byte[] key : keys) {
+            String json = "{'base64': '" + Base64.getEncoder().encodeToString(key) + "'}";
+            String value = "v" + inJson.size();
+            inJson.add(json);
+            ok(http.post(topic + "/keys", "{'key': " + json + ", 'value': '" + value + "'}", "if-none-match", "*"));
+
+            assertThat(values(ok(http.post(topic + "/history", "{'key': " + json + "}"))
+                            .get("records")))
+                    .containsExactly(value);
+            if (key.length > 0 && key.length < 100) {
+                assertThat(values(topic + "/keys/"
+                                + HexFormat.of().withPrefix("%").formatHex(key)))
+                        .containsExactly(value);
+            }
+        }
+        inJson.add("'missing'");
+
+        JsonNode latest = ok(http.post(topic + "/latest", "{'keys': " + inJson + "}"));
+
+        assertThat(latest.findValuesAsText("value")).containsExactly("v0", "v1", "v2", "v3", "v4", "v5", "v6");
+        assertThat(latest.at("/keys/7/key").asText()).isEqualTo("missing");
+        assertThat(latest.at("/keys/7/record").isNull()).isTrue();
+        assertThat(latest.findValues("version")).hasSize(8);
+        assertThat(latest.get("end").asBoolean()).isTrue();
+    }
+
+    @Test
+    void appendRequiresTheVersionOfItsKey() throws Exception {
+        String key = create("versions", 4, PLACED) + "/keys/a";
+        String absent = http.get(key).header("etag");
+        assertThat(http.post(key, "{'value': 0}", "if-match", "*").status()).isEqualTo(412);
+
+        Reply created = http.post(key, "{'records': [{'value': 1}, {'value': 2}]}", "if-none-match", "*");
+        String version = created.header("etag");
+
+        assertThat(ok(created).get("records")).hasSize(2);
+        assertThat(http.get(key).header("etag")).isEqualTo(version);
+        assertThat(http.get(key + "?from=last:1").header("etag")).isEqualTo(version);
+        assertThat(http.get(key, "if-none-match", version).status()).isEqualTo(304);
+        for (String[] stale : List.of(
+                new String[] {"if-none-match", "*"},
+                new String[] {"if-none-match", version},
+                new String[] {"if-match", "W/" + version},
+                new String[] {"if-match", absent})) {
+            Reply rejected = http.post(key, "{'value': 0}", stale);
+            assertThat(rejected.error()).as(rejected.text()).isEqualTo("PRECONDITION_FAILED");
+            assertThat(rejected.header("etag")).isEqualTo(version);
+            assertThat(rejected.text()).contains("key 'a' ");
+        }
+        version = http.post(key, "{'value': 3}", "if-match", absent + ", " + version)
+                .header("etag");
+        ok(http.post(key, "{'value': 4}", "if-match", version));
+        ok(http.post(key, "{'value': 5}", "if-match", "*"));
+        ok(http.post(
+                key, "{'value': 7}", "if-match", http.post(key, "{'value': 6}").header("etag")));
+        assertThat(values(key)).containsExactly("1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void keyExistsEvenIfItWasWrittenOutsideItsHome() throws Exception {
+        String topic = create("misplaced", 2, "");
+        for (int partition = 0; partition < 2; partition++) { // murmur2 sends both keys to the same partition
+            ok(http.post(
+                    topic + "/keys/" + "ab".charAt(partition), "{'value': 'old', 'partition': " + partition + "}"));
+        }
+        assertThat(http.send("PATCH", topic, "{'settings': {" + PLACED + "}}").status())
+                .isEqualTo(204);
+        awaitIndex(topic);
+
+        for (String key : List.of(topic + "/keys/a", topic + "/keys/b")) {
+            assertThat(http.post(key, "{'value': 'x'}", "if-none-match", "*").status())
+                    .isEqualTo(412);
+            ok(http.post(key, "{'value': 'new'}", "if-match", http.get(key).header("etag")));
+            assertThat(values(key)).containsExactly("old", "new");
+        }
+        ok(http.post(topic + "/keys/c", "{'value': 'new'}", "if-none-match", "*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            unindexed/keys/a                            |                                |   | 400 | key.index
+            unindexed/keys/a                            | {'value': 1}                   | * | 400 | key.index=false
+            errors/keys/a                               | {'value': 1}                   | * | 400 | no key.partitioner
+            missing/keys/a                              |                                |   | 404 | missing does not exist
+            missing/keys/a                              | {'value': 1}                   |   | 404 | missing does not exist
+            errors/keys/a/b                             |                                |   | 404 | as %2F
+            errors/keys/a?from=17                       |                                |   | 400 | from=17
+            errors/keys/a?from=last:0                   |                                |   | 400 | from=last:0
+            errors/keys/a?from=time:soon                |                                |   | 400 | soon
+            errors/keys/a?direction=up                  |                                |   | 400 | direction=up
+            errors/keys/a?direction=backward&from=last:2|                                |   | 400 | from=last:2
+            errors/keys/a?limit=0                       |                                |   | 400 | limit=0
+            errors/keys/a                               | {'key': 'b', 'value': 1}       |   | 400 | record 0 has another key
+            errors/keys                                 | {'value': 1}                   |   | 400 | key is missing
+            errors/history                              | {'key': null}                  |   | 400 | key is null
+            errors/history                              | {'keys': ['a']}                |   | 400 | unknown field keys
+            errors/latest                               | {'keys': []}                   |   | 400 | 1 to 1000
+            errors/latest                               | {'keys': ['a', {'base64': '?'}]} | | 400 | keys[1] is not valid base64
+            """)
+    void badInputIsExplained(String path, String body, String ifMatch, int status, String cause) throws Exception {
+        String[] headers = ifMatch == null ? new String[0] : new String[] {"if-match", ifMatch};
+
+        Reply reply = body == null ? http.get("/v1/topics/" + path) : http.post("/v1/topics/" + path, body, headers);
+
+        assertThat(reply.status()).as(reply.text()).isEqualTo(status);
+        assertThat(reply.text()).contains(cause);
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests the controller quorum and topic metadata on running nodes. */
+package io.braid.broker.node.metadata;

@@ -1,0 +1,2 @@
+/** Tests mirror links and standbys on running nodes. */
+package io.braid.broker.node.mirror;

@@ -1,0 +1,2 @@
+/** Tests queues on running nodes. */
+package io.braid.broker.node.queue;

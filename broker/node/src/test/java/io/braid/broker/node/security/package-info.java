@@ -1,0 +1,2 @@
+/** Tests authentication, authorization and TLS on running nodes. */
+package io.braid.broker.node.security;

@@ -1,0 +1,2 @@
+/** Tests transactions on running nodes. */
+package io.braid.broker.node.transaction;

@@ -1,0 +1,2 @@
+/** Tests views on running nodes. */
+package io.braid.broker.node.view;

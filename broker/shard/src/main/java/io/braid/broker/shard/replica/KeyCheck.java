@@ -1,0 +1,113 @@
+package io.braid.broker.shard.replica;
+
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.text.KeyText;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The condition of one batch on the version of its key, and the lookup that decides it. Owned by the same thread as its
+ * {@link PartitionAppend}.
+ */
+public final class KeyCheck {
+    /**
+     * The result of a lookup in the committed log.
+     *
+     * @param offset the offset of the key's last committed record, or {@link KeyVersion#NO_RECORD}
+     * @param highWatermark the end of the records that the lookup covered
+     * @param error NONE, or why the version is unknown
+     */
+    public record Found(long offset, long highWatermark, Errors error, String message) {
+        public static Found at(long offset, long highWatermark) {
+            return new Found(offset, highWatermark, Errors.NONE, null);
+        }
+
+        public static Found failed(Errors error, String message) {
+            return new Found(KeyVersion.NO_RECORD, -1, error, message);
+        }
+    }
+
+    private final byte[] key;
+    private final KeyVersion expected;
+    /** Null until the shard starts the first lookup, and after the append has its result. */
+    private KeyWatches.Watch watch;
+
+    private Found found;
+    private boolean outdated;
+
+    public KeyCheck(byte[] key, KeyVersion expected) {
+        this.key = key;
+        this.expected = expected;
+    }
+
+    public byte[] key() {
+        return key;
+    }
+
+    void watchWith(KeyWatches.Watch next) {
+        release();
+        watch = next;
+    }
+
+    /** Ends the watch on the key. Must be called once the append has its result. */
+    public void release() {
+        if (watch != null) {
+            watch.release();
+            watch = null;
+        }
+    }
+
+    public void onFound(Found result) {
+        found = result;
+        outdated = false;
+    }
+
+    /** Returns whether the batch was neither appended nor rejected, and needs another lookup. */
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    /**
+     * Marks the lookup as outdated, and returns whether it is. A later write cannot undo a conflict, so a key that is
+     * written constantly does not delay one.
+     */
+    boolean checkOutdated(long logEndOffset) {
+        boolean met = found.error() == Errors.NONE && found.offset() == expected.offset();
+        outdated = watch.isLost() || (met && mayHaveRecordFrom(found.highWatermark(), logEndOffset));
+        return outdated;
+    }
+
+    /** The watch can be ahead of the log, because a staged batch can fail. */
+    boolean mayHaveRecordFrom(long offset, long logEndOffset) {
+        return Math.min(watch.writtenBelow(), logEndOffset) > offset;
+    }
+
+    /** Returns whether the condition is met according to a current lookup. Otherwise rejects the append. */
+    boolean admit(PartitionAppend append) {
+        if (found.error() != Errors.NONE) {
+            append.fail(found.error(), found.message());
+        } else if (found.offset() != expected.offset()) {
+            append.failProvisionally(
+                    KeyCondition.CONFLICT,
+                    "the key " + KeyText.quote(key) + " is at version " + expected.withOffset(found.offset())
+                            + ", not at " + expected);
+        }
+        return append.error() == Errors.NONE;
+    }
+
+    /** Returns whether the client expects a later record than this leader has, which a newer leader could explain. */
+    boolean isBehindClient() {
+        return found.offset() < expected.offset();
+    }
+
+    /** Returns the key's version after a successful append or a conflict. */
+    public Optional<KeyVersion> versionAfter(PartitionAppend append) {
+        if (append.error() == KeyCondition.CONFLICT) {
+            return Optional.of(expected.withOffset(found.offset()));
+        }
+        return append.error() == Errors.NONE && append.baseOffset() >= 0
+                ? Optional.of(expected.withOffset(append.endOffsetFrom(append.baseOffset()) - 1))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,116 @@
+package io.braid.client.consumer;
+
+import io.braid.client.KeyReads;
+import io.braid.client.RecordHeader;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.KeyResult;
+import io.braid.protocol.keys.KeyVersion;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.record.TimestampType;
+
+/** The consumer's reads by key, which block and deserialize on the calling thread. Thread-safe. */
+final class KeyHistories<K, V> {
+    private final ConsumerParts parts;
+    private final Waits waits;
+    private final Deserializer<K> keys;
+    private final Deserializer<V> values;
+
+    KeyHistories(ConsumerParts parts, Waits waits, Deserializer<K> keys, Deserializer<V> values) {
+        this.parts = parts;
+        this.waits = waits;
+        this.keys = keys;
+        this.values = values;
+    }
+
+    KeyHistory<K, V> history(String topic, byte[] key, HistoryOptions options) {
+        return typed(topic, key, read(options.query(topic, key)).page());
+    }
+
+    KeyHistory<K, V> last(String topic, byte[] key, int count) {
+        KeyQuery query = KeyQuery.history(topic, key, count).backward(true);
+        KeyHistory<K, V> newestFirst = complete(
+                query, key, read(query.withLimits(count, Integer.MAX_VALUE)).page());
+        List<ConsumerRecord<K, V>> records = new ArrayList<>(newestFirst.records());
+        Collections.reverse(records);
+        return new KeyHistory<>(
+                records,
+                newestFirst.position(),
+                newestFirst.more(),
+                newestFirst.openTransaction(),
+                newestFirst.version());
+    }
+
+    List<KeyHistory<K, V>> latest(String topic, List<byte[]> wanted) {
+        List<KeyHistory<K, V>> found = new ArrayList<>(wanted.size());
+        while (found.size() < wanted.size()) {
+            KeyQuery query = KeyQuery.latest(topic, wanted.subList(found.size(), wanted.size()))
+                    .withLimits(1, Integer.MAX_VALUE);
+            List<KeyPage> pages = read(query).pages();
+            for (int i = 0; i < pages.size(); i++) {
+                found.add(complete(query, query.keys().get(i), pages.get(i)));
+            }
+        }
+        return Collections.unmodifiableList(found);
+    }
+
+    /** Rejects a page that the timeout has ended, because the caller would take it for the entire result. */
+    private KeyHistory<K, V> complete(KeyQuery query, byte[] key, KeyPage page) {
+        if (page.more() && page.records().size() < query.maxRecords()) {
+            throw new TimeoutException("the read by key found only "
+                    + page.records().size() + " of "
+                    + query.maxRecords() + " records in topic " + query.topic() + " within "
+                    + parts.config.apiTimeout().toMillis() + " ms; raise apiTimeout, or read the history in pages");
+        }
+        return typed(query.topic(), key, page);
+    }
+
+    private KeyResult read(KeyQuery query) {
+        parts.checkMayWait();
+        // The read gives up first, because it knows the cause.
+        Duration timeout = parts.config.apiTimeout().multipliedBy(9).dividedBy(10);
+        CompletableFuture<KeyResult> read = KeyReads.read(parts.cluster, query, timeout);
+        try {
+            return waits.await(read);
+        } finally {
+            read.cancel(false);
+        }
+    }
+
+    private KeyHistory<K, V> typed(String topic, byte[] key, KeyPage page) {
+        return new KeyHistory<>(
+                page.records().stream().map(record -> typed(topic, key, record)).toList(),
+                page.next().toText(key),
+                page.more(),
+                page.pending(),
+                page.version().map(KeyVersion::toString));
+    }
+
+    private ConsumerRecord<K, V> typed(String topic, byte[] key, KeyRecord record) {
+        TopicPartition partition = new TopicPartition(topic, record.partition());
+        try {
+            return new ConsumerRecord<>(
+                    partition,
+                    record.offset(),
+                    record.leaderEpoch(),
+                    record.timestampMs(),
+                    record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                    keys.deserialize(topic, ByteBuffer.wrap(key.clone())),
+                    record.value() == null ? null : values.deserialize(topic, ByteBuffer.wrap(record.value())),
+                    record.headers().stream()
+                            .map(header -> new RecordHeader(header.key(), header.value()))
+                            .toList());
+        } catch (RuntimeException e) {
+            throw new UnreadableRecordException(
+                    partition, record.offset(), record.offset() + 1, "cannot deserialize a record", e);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.braid.client.consumer;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Committed records of one key. Immutable.
+ *
+ * @param records including tombstones. Each partition keeps its order, and partitions are merged by timestamp
+ * @param position the point at which {@link HistoryOptions#from} continues the read. You can store it, and a forward read
+ *     from the position of its last page returns the records that were written since
+ * @param more whether a limit ended the page. The next page may be empty
+ * @param openTransaction whether the key has a record in an open transaction, before which its history ends for now
+ * @param version the version of the key for a conditional append. It is present if the topic has one partition or a
+ *     {@code key.partitioner}, and the read has reached the key's newest record: on the last page of a forward read, and
+ *     on the first page of a backward read from the end
+ */
+public record KeyHistory<K, V>(
+        List<ConsumerRecord<K, V>> records,
+        String position,
+        boolean more,
+        boolean openTransaction,
+        Optional<String> version) {
+    public KeyHistory {
+        records = List.copyOf(records);
+    }
+}

@@ -1,0 +1,135 @@
+package io.braid.cli.consume;
+
+import io.braid.cli.connection.KafkaFutures;
+import io.braid.cli.offsets.StartOffset;
+import io.braid.client.RecordHeader;
+import io.braid.client.consumer.ConsumerRecord;
+import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.record.TimestampType;
+
+/** Prints the records of one key from a topic's index, and polls the index for new ones. Confined to one thread. */
+final class KeyHistoryReader {
+    private static final int PAGE_RECORDS = 10_000;
+    private static final long POLL_MS = 100;
+
+    private final Function<KeyQuery, KeyPage> index;
+    private final RecordPrinter printer;
+    private final KeyQuery history;
+
+    /** The position and the maximum number of the records that are left to print. */
+    record Rest(KeyPosition position, long max) {
+        boolean contains(ConsumerRecord<byte[], byte[]> record) {
+            return record.offset() >= position.offsets().getOrDefault(record.partition(), 0L);
+        }
+    }
+
+    /**
+     * @param index performs a read, and blocks
+     * @param partition the only partition to read, or {@link KeyQuery#ALL_PARTITIONS}
+     */
+    KeyHistoryReader(
+            Function<KeyQuery, KeyPage> index, RecordPrinter printer, String topic, int partition, byte[] key) {
+        this.index = index;
+        this.printer = printer;
+        this.history = KeyQuery.history(topic, key, PAGE_RECORDS).inPartition(partition);
+    }
+
+    /**
+     * Prints up to {@code max} records. A start before the end counts the key's records, in all partitions together.
+     *
+     * @return the rest of the read if the topic has lost its index meanwhile
+     */
+    Optional<Rest> read(ReadRange range, long max, boolean exitAtEnd) {
+        KeyQuery query = start(range);
+        Set<Integer> ended = new HashSet<>();
+        for (long left = max; left > 0; ) {
+            KeyPage page;
+            try {
+                page = index.apply(query.withLimits((int) Math.min(left, PAGE_RECORDS), query.maxBytes()));
+            } catch (InvalidConfigurationException e) {
+                return Optional.of(new Rest(query.position().orElseThrow(() -> e), left));
+            } catch (TimeoutException e) {
+                if (exitAtEnd) {
+                    throw e;
+                }
+                continue; // a follower outlasts an outage or a rebuild of the index
+            }
+            for (KeyRecord record : page.records()) {
+                if (range.endsBefore(record.timestampMs())) {
+                    ended.add(record.partition());
+                } else if (!ended.contains(record.partition())) {
+                    printer.print(toConsumed(record));
+                    left--;
+                }
+            }
+            printer.flush();
+            if (!page.more() && exitAtEnd) {
+                break;
+            }
+            if (!page.more() && left > 0) {
+                KafkaFutures.pause(POLL_MS, TimeUnit.MILLISECONDS);
+            }
+            Map<Integer, Long> next = new HashMap<>(page.next().offsets());
+            ended.forEach(partition -> next.put(partition, Long.MAX_VALUE));
+            query = history.from(new KeyPosition(page.next().topicId(), next));
+        }
+        return Optional.empty();
+    }
+
+    private KeyQuery start(ReadRange range) {
+        if (range.fromMs().isPresent()) {
+            return history.fromTime(Math.max(0, range.fromMs().getAsLong()));
+        }
+        return range.start().equals(StartOffset.EARLIEST)
+                ? history
+                : history.from(beforeLast(range.start().value()));
+    }
+
+    /** Returns the position that is {@code count} records before the end of the history. */
+    private KeyPosition beforeLast(long count) {
+        KeyQuery backward = history.backward(true);
+        for (long left = count; ; ) {
+            int records = (int) Math.min(Math.max(1, left), PAGE_RECORDS);
+            KeyPage page = index.apply(backward.withLimits(records, backward.maxBytes()));
+            left -= page.records().size();
+            if (left < 0) { // a read needs at least one record, which a start at the end must not repeat
+                Map<Integer, Long> end = new HashMap<>(page.next().offsets());
+                page.records().forEach(newest -> end.put(newest.partition(), newest.offset() + 1));
+                return new KeyPosition(page.next().topicId(), end);
+            }
+            if (left == 0 || !page.more()) {
+                return page.next();
+            }
+            backward = backward.from(page.next());
+        }
+    }
+
+    private ConsumerRecord<byte[], byte[]> toConsumed(KeyRecord record) {
+        List<RecordHeader> headers = record.headers().stream()
+                .map(header -> new RecordHeader(header.key(), header.value()))
+                .toList();
+        return new ConsumerRecord<>(
+                new TopicPartition(history.topic(), record.partition()),
+                record.offset(),
+                record.leaderEpoch(),
+                record.timestampMs(),
+                record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                history.keys().get(0),
+                record.value(),
+                headers);
+    }
+}

@@ -1,0 +1,188 @@
+package io.braid.log.keys;
+
+import io.braid.log.copy.LogSnapshot;
+import io.braid.log.disk.CachedPages;
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.LogFlusher;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.files.LogContext;
+import io.braid.log.segment.FilePins;
+import io.braid.log.state.CorruptStateException;
+import io.braid.log.state.RunFiles;
+import io.braid.log.state.RunStore;
+import io.braid.log.state.StateBudget;
+import io.braid.log.state.StateRuns;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Creates, commits and deletes the files of a log's key index. Thread-safe; blocks. */
+final class KeyFiles {
+    /** Smaller runs stay on the heap, because the driver offers no non-blocking reads for them. */
+    private static final int HEAP_RUN_BYTES = 64 << 10;
+
+    /** An upper estimate of an entry's size in a run, for checking the free space. */
+    private static final int ENTRY_BYTES = 10;
+
+    private final LogContext context;
+    private final FilePins pins;
+    private final LogFlusher flusher;
+    private final LongSupplier flushedLsn;
+    private final Queue<Long> obsolete = new ConcurrentLinkedQueue<>();
+
+    /** The manifest on disk, or null. */
+    private volatile KeyManifest committed;
+
+    KeyFiles(LogContext context, FilePins pins, LogFlusher flusher, LongSupplier flushedLsn) {
+        this.context = context;
+        this.pins = pins;
+        this.flusher = flusher;
+        this.flushedLsn = flushedLsn;
+    }
+
+    LogContext context() {
+        return context;
+    }
+
+    StateBudget budget() {
+        return context.config().state();
+    }
+
+    /** @param onCorrupt receives the problem of each corrupt run, on the thread that read it */
+    RunStore store(Consumer<String> onCorrupt) {
+        RunFiles files = context.files()
+                .keyRuns((file, reason) -> onCorrupt.accept(file + " " + reason))
+                .withCachedReads(context.directory().driver());
+        return new RunStore() {
+            @Override
+            public long create(Contents contents) throws IOException {
+                return files.create(contents);
+            }
+
+            @Override
+            public RangeReader open(long id) throws IOException {
+                return files.open(id);
+            }
+
+            @Override
+            public CachedPages openCached(long id) throws IOException {
+                if (Files.size(files.file(id)) >= HEAP_RUN_BYTES) {
+                    return files.openCached(id);
+                }
+                byte[] bytes = Files.readAllBytes(files.file(id));
+                return (into, length, position) -> {
+                    System.arraycopy(bytes, (int) position, into, 0, length);
+                    return true;
+                };
+            }
+
+            @Override
+            public CorruptStateException onCorrupt(long id, String reason) {
+                return files.onCorrupt(id, reason);
+            }
+        };
+    }
+
+    /** Writes a run of at most so many entries. */
+    KeyRun write(RunStore store, long entries, long endLsn, KeyRunWriter.Contents contents) throws IOException {
+        if (!context.directory().hasSpace(entries * ENTRY_BYTES)) {
+            throw new LogFullException(
+                    "log directory " + context.directory().path() + " has no space for " + entries + " index entries");
+        }
+        StateRuns file = StateRuns.write(store, budget(), out -> {
+            KeyRunWriter writer = new KeyRunWriter(out);
+            contents.writeTo(writer);
+            writer.finish();
+        });
+        return new KeyRun(file, endLsn);
+    }
+
+    /**
+     * Returns the manifest, or empty if the log has no index. Runs that it does not name become obsolete.
+     *
+     * @throws IOException if the manifest is corrupt, or does not match the log
+     */
+    Optional<KeyManifest> recover(long nextLsn) throws IOException {
+        Path file = context.files().keyManifest();
+        KeyManifest found = Files.exists(file) ? KeyManifest.read(file) : null;
+        if (found != null && !context.files().readTag().equals(OptionalInt.of(found.tag()))) {
+            throw new IOException(file + " belongs to another log");
+        }
+        if (found != null && found.horizon() > nextLsn) {
+            throw new IOException(file + " reaches LSN " + found.horizon() + ", but the log ends at " + nextLsn);
+        }
+        committed = found;
+        retireAllBut(found == null ? List.of() : found.allRuns());
+        return Optional.ofNullable(found);
+    }
+
+    /**
+     * Flushes the log, so that a power failure cannot take it back before the index, and then writes the manifest.
+     *
+     * @param replaced the runs that the manifest no longer needs
+     */
+    void commit(KeyHash hash, long lsn, long horizon, List<Long> runs, List<Long> gaps, List<Long> replaced)
+            throws IOException {
+        OptionalInt tag = context.files().readTag();
+        if (tag.isEmpty()) {
+            return; // The log has no directory before its first append.
+        }
+        if (flushedLsn.getAsLong() < horizon) {
+            flusher.flush();
+        }
+        KeyManifest manifest = new KeyManifest(tag.getAsInt(), hash.seed(), hash.bits(), lsn, horizon, runs, gaps);
+        DurableFiles.writeAtomically(context.files().keyManifest(), manifest.text());
+        committed = manifest;
+        obsolete.addAll(replaced);
+        deleteObsolete();
+    }
+
+    /** Durably removes the index. No run may be created concurrently. */
+    void discard() throws IOException {
+        committed = null;
+        if (Files.deleteIfExists(context.files().keyManifest())) {
+            DurableFiles.force(context.files().directory());
+        }
+        retireAllBut(List.of());
+    }
+
+    private void retireAllBut(List<Long> ids) throws IOException {
+        runFiles().ids().stream().filter(id -> !ids.contains(id)).forEach(obsolete::add);
+        deleteObsolete();
+    }
+
+    boolean hasObsolete() {
+        return !obsolete.isEmpty();
+    }
+
+    /** Deletes the obsolete runs, unless a follower is copying the log. */
+    synchronized void deleteObsolete() throws IOException {
+        // A snapshot pins the files before it reads the manifest, so the order of these two checks matters.
+        while (!obsolete.isEmpty() && !pins.isPinned()) {
+            Files.deleteIfExists(runFiles().file(obsolete.peek()));
+            obsolete.remove();
+        }
+    }
+
+    /** Adds the committed files to a snapshot, which has pinned them. */
+    void addTo(LogSnapshot snapshot) {
+        KeyManifest manifest = committed;
+        if (manifest != null) {
+            snapshot.includeKeyIndex(
+                    manifest.text(),
+                    manifest.allRuns().stream().map(runFiles()::file).toList());
+        }
+    }
+
+    private RunFiles runFiles() {
+        return context.files().keyRuns((file, reason) -> {});
+    }
+}

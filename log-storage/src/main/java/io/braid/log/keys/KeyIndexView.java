@@ -1,0 +1,25 @@
+package io.braid.log.keys;
+
+import java.io.IOException;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Access to a shard's key index for all entries that were committed when the view was taken. Take it in the same step of
+ * the shard thread as the partition snapshots that it is used with, or later. Immutable and thread-safe.
+ */
+public interface KeyIndexView {
+    /** Returns the commit LSN at which the view was taken. */
+    long commitLsn();
+
+    /**
+     * Catches the index up to {@link #commitLsn}, and opens a topic's entries. The caller must close the result.
+     *
+     * @param mayBlock false on an event loop. This method and the lookup then throw
+     *     {@link io.braid.log.state.WouldBlockException} instead of waiting for the disk or a lock, and the caller repeats
+     *     the read on a reader thread
+     * @throws KeyIndexBuildingException if the topic's index is incomplete, which is retriable
+     * @throws io.braid.log.disk.SegmentDeletedException if the log has changed; retry with a new view
+     * @throws IOException if the log cannot be read
+     */
+    KeyLookup open(Uuid topicId, boolean mayBlock) throws IOException;
+}

@@ -1,0 +1,81 @@
+package io.braid.log.keys;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * The commit point of an index: a line of {@code key=value} for each component, then the CRC32C of those lines. Immutable.
+ *
+ * @param tag the tag of the log
+ * @param lsn the runs have every record below this LSN, except for the topics with gaps
+ * @param horizon the index is valid as long as the log keeps its entries below this LSN
+ * @param runs the ids of the {@link KeyRun}s
+ * @param gaps the ids of the runs of {@link TopicGaps}, newest first
+ */
+record KeyManifest(int tag, long seed, int hashBits, long lsn, long horizon, List<Long> runs, List<Long> gaps) {
+    private static final String VERSION = "1";
+    private static final String CRC = "crc=";
+    private static final HexFormat HEX = HexFormat.of();
+
+    String text() {
+        String lines = "version=" + VERSION + "\ntag=" + HEX.toHexDigits(tag) + "\nseed=" + HEX.toHexDigits(seed)
+                + "\nhash.bits=" + hashBits + "\nlsn=" + lsn + "\nhorizon=" + horizon + "\nruns=" + hex(runs)
+                + "\ngaps="
+                + hex(gaps) + "\n";
+        return withCrc(lines);
+    }
+
+    /** @throws IOException if the file is missing, corrupt or of another version */
+    static KeyManifest read(Path file) throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        int crcAt = text.lastIndexOf(CRC);
+        if (crcAt < 0 || !text.equals(withCrc(text.substring(0, crcAt)))) {
+            throw new IOException(file + " has a checksum mismatch");
+        }
+        Properties values = new Properties();
+        values.load(new StringReader(text));
+        if (!VERSION.equals(values.getProperty("version"))) {
+            throw new IOException(file + " has the unknown version " + values.getProperty("version"));
+        }
+        return new KeyManifest(
+                HexFormat.fromHexDigits(values.getProperty("tag")),
+                HexFormat.fromHexDigitsToLong(values.getProperty("seed")),
+                Integer.parseInt(values.getProperty("hash.bits")),
+                Long.parseLong(values.getProperty("lsn")),
+                Long.parseLong(values.getProperty("horizon")),
+                ids(values.getProperty("runs")),
+                ids(values.getProperty("gaps")));
+    }
+
+    List<Long> allRuns() {
+        return Stream.concat(runs.stream(), gaps.stream()).toList();
+    }
+
+    private static String withCrc(String lines) {
+        CRC32C crc = new CRC32C();
+        crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
+        return lines + CRC + HEX.toHexDigits((int) crc.getValue()) + "\n";
+    }
+
+    private static String hex(List<Long> ids) {
+        return ids.stream().map(id -> HEX.toHexDigits((long) id)).collect(Collectors.joining(" "));
+    }
+
+    private static List<Long> ids(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split(" "))
+                        .map(HexFormat::fromHexDigitsToLong)
+                        .toList();
+    }
+}

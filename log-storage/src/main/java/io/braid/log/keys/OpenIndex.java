@@ -1,0 +1,460 @@
+package io.braid.log.keys;
+
+import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.remote.NotCachedException;
+import io.braid.log.remote.RemoteWaits;
+import io.braid.log.state.RunStore;
+import io.braid.log.state.StateBudget;
+import io.braid.log.state.StateRuns;
+import io.braid.protocol.runtime.NodeClock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * The entries of one index: its runs, the tail that follows the log, and the topics with gaps. Thread-safe.
+ *
+ * <p>Every change holds {@link #lock} and publishes an immutable state, so a lookup that is caught up takes no lock.
+ * Sorting and writing a tail holds only {@link #flushing}, which is acquired first.
+ */
+final class OpenIndex {
+    private static final int MAX_TAIL_CAPACITY = 1 << 18;
+
+    /** How long a background step waits for the object store before it lets other shards proceed. */
+    static final long STORE_WAIT_MS = 2000;
+
+    /** One tail may use this fraction of the state budget. */
+    private static final int TAIL_SHARE = 16;
+
+    // Limits on the work that a restart repeats.
+    private static final long MAX_UNFLUSHED_BYTES = 256 << 20;
+    private static final long MAX_UNFLUSHED_MS = 30_000;
+    private static final int MAX_UNFLUSHED_GAPS = 4096;
+    private static final long IDLE_MS = 2_000;
+    private static final long MIN_IDLE_FLUSH_BYTES = 64 << 10;
+
+    /** @param tails the tail that receives entries, followed by one that is being written, if any */
+    private record State(List<KeyRun> runs, List<KeyTail> tails, long lsn) {}
+
+    @FunctionalInterface
+    private interface Change<T> {
+        T apply() throws IOException;
+    }
+
+    private final KeyFiles files;
+    private final RunStore store;
+    private final KeyHash hash;
+    private final StateBudget.Account account;
+    private final ReentrantLock flushing = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private final List<Long> replaced = new ArrayList<>();
+    private final TopicGaps gaps;
+    private final LogFollower follower;
+
+    private volatile State state;
+    private volatile long horizon;
+    private volatile boolean stopped;
+    private volatile String corruption;
+    private boolean closed;
+
+    /** The LSN below which the entries are in runs, and that of the tail that is being written. */
+    private long runsLsn;
+
+    private long frozenLsn;
+
+    /** Whether the runs have changed since the last commit. */
+    private boolean runsChanged;
+
+    private long committedLsn;
+    private long committedBytesRead;
+
+    /** The last time at which everything was committed, or 0 if that has just happened. */
+    private long cleanMs;
+
+    private long idleLsn;
+    private long idleSinceMs;
+
+    /** Opens a committed index. Blocks. */
+    OpenIndex(KeyFiles files, KeyManifest manifest) throws IOException {
+        this.files = files;
+        this.store = files.store(reason -> corruption = reason);
+        this.hash = new KeyHash(manifest.seed(), manifest.hashBits());
+        List<KeyRun> runs = new ArrayList<>();
+        try {
+            for (long id : manifest.runs()) {
+                runs.add(new KeyRun(StateRuns.open(store, List.of(id), files.budget()), manifest.horizon()));
+            }
+            this.gaps = new TopicGaps(StateRuns.open(store, manifest.gaps(), files.budget()), store, files.budget());
+        } catch (IOException | RuntimeException e) {
+            runs.forEach(run -> run.file.release());
+            throw e;
+        }
+        this.follower = new LogFollower(hash, gaps, manifest.lsn());
+        this.account = files.budget().open();
+        this.horizon = manifest.horizon();
+        this.runsLsn = manifest.lsn();
+        this.state = new State(List.copyOf(runs), List.of(new KeyTail(KeyTail.MIN_CAPACITY)), runsLsn);
+    }
+
+    /** Creates an index that starts at the end of the log, with a gap for every topic that has records there. Blocks. */
+    static OpenIndex create(KeyFiles files, LogContents log, int hashBits) throws IOException {
+        StateRuns gaps = TopicGaps.ofAll(log.tables(), files.store(reason -> {}), files.budget());
+        gaps.release();
+        long seed = files.context().random().nextLong();
+        OpenIndex index = new OpenIndex(
+                files, new KeyManifest(0, seed, hashBits, log.endLsn(), log.endLsn(), List.of(), gaps.ids()));
+        index.runsChanged = gaps.size() > 0;
+        return index;
+    }
+
+    static SegmentDeletedException closedException() {
+        return new SegmentDeletedException("the key index was closed");
+    }
+
+    KeyHash hash() {
+        return hash;
+    }
+
+    List<KeyRun> runs() {
+        return state.runs();
+    }
+
+    long lsn() {
+        return state.lsn();
+    }
+
+    /** See {@link KeyManifest#horizon}. */
+    long horizon() {
+        return Math.max(horizon, lsn());
+    }
+
+    /** Returns why the index must be rebuilt, or null. */
+    String corruption() {
+        return corruption;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    long gapsAdded() {
+        return gaps.added();
+    }
+
+    /** See {@link LogFollower#unreadable}. */
+    long unreadableBatches() {
+        return follower.unreadable();
+    }
+
+    StateBudget budget() {
+        return files.budget();
+    }
+
+    /**
+     * Runs a read that may wait for the object store. A wait that exceeds the limit throws {@link SegmentDeletedException}.
+     *
+     * @param maxWaitMs 0 to throw {@link NotCachedException} instead of waiting
+     */
+    <T> T read(long maxWaitMs, RemoteWaits.Operation<T> read) throws IOException {
+        if (stopped) {
+            throw closedException();
+        }
+        NodeClock clock = files.context().clock();
+        long endNs = clock.nowNs() + TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
+        return maxWaitMs == 0 ? read.run() : RemoteWaits.during(() -> stopped || clock.nowNs() - endNs > 0, read);
+    }
+
+    private int tailCapacity() {
+        long entries = files.budget().limitBytes() / TAIL_SHARE / KeyTail.ENTRY_BYTES;
+        return Integer.highestOneBit((int) Math.max(KeyTail.MIN_CAPACITY, Math.min(MAX_TAIL_CAPACITY, entries)));
+    }
+
+    /** Returns the size at which a tail is written. The rest of its capacity usually holds the last batch. */
+    int tailLimit() {
+        return tailCapacity() - tailCapacity() / 16;
+    }
+
+    private <T> T locked(Change<T> change) throws IOException {
+        lock.lock();
+        try {
+            if (closed) {
+                throw closedException();
+            }
+            return change.apply();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns a lookup, or null if the topic is not known to be complete, or the runs have just changed. */
+    KeyLookup tryLookup(Uuid topic, boolean mayBlock) {
+        Object proof = gaps.proof(topic);
+        State current = state;
+        try {
+            return proof == null || gaps.proof(topic) != proof
+                    ? null
+                    : new IndexLookup(topic, hash, current.runs(), current.tails(), mayBlock);
+        } catch (SegmentDeletedException e) {
+            return null;
+        }
+    }
+
+    /** Returns a lookup, or null if the topic has a gap. Blocks. */
+    KeyLookup lookup(Uuid topic) throws IOException {
+        KeyLookup found = tryLookup(topic, true);
+        return found != null
+                ? found
+                : locked(() ->
+                        gaps.prove(topic) ? new IndexLookup(topic, hash, state.runs(), state.tails(), true) : null);
+    }
+
+    /** Indexes the committed entries if they are few and recent. Returns whether the index has caught up. Never blocks. */
+    boolean tryCatchUp(KeySnapshot log) throws IOException {
+        if (lsn() < log.commitLsn() && lock.tryLock()) {
+            try {
+                locked(() -> readSlice(log, 2 * tailLimit(), false));
+            } finally {
+                lock.unlock();
+            }
+        }
+        return lsn() >= log.commitLsn();
+    }
+
+    /**
+     * Indexes committed entries, and returns whether the index has caught up. Blocks.
+     *
+     * @param forLookup true to wait neither for the object store nor, unless the tail is twice its limit, for a flush
+     */
+    boolean catchUp(KeySnapshot log, int maxSlices, boolean forLookup) throws IOException {
+        int limit = forLookup ? 2 * tailLimit() : tailLimit();
+        for (int i = 0; i < maxSlices && lsn() < log.commitLsn() && !stopped; i++) {
+            if (!read(forLookup ? 0 : STORE_WAIT_MS, () -> locked(() -> readSlice(log, limit, true)))) {
+                writeTail(limit);
+            }
+        }
+        return lsn() >= log.commitLsn();
+    }
+
+    /** Returns false if the tail is full. */
+    private boolean readSlice(KeySnapshot log, int limit, boolean mayBlock) throws IOException {
+        KeyTail tail = state.tails().get(0);
+        try {
+            if (tail.size() < limit && follower.lsn() < log.commitLsn()) {
+                follower.read(log, tail, limit, mayBlock);
+            }
+            return tail.size() < limit;
+        } catch (CorruptBatchException e) {
+            // A new index starts after the corruption, and builds each topic separately, so only the affected ones
+            // fail.
+            corruption = "the log is corrupt: " + e.getMessage();
+            throw e;
+        } finally {
+            tail.publish();
+            publish(state.runs(), state.tails());
+        }
+    }
+
+    private void publish(List<KeyRun> runs, List<KeyTail> tails) {
+        state = new State(runs, tails, follower.lsn());
+        long bytes = 0;
+        for (KeyTail tail : tails) {
+            bytes += tail.heapBytes();
+        }
+        account.report(bytes, bytes, tails.size() > 1, false);
+    }
+
+    /** Writes the tail as a run if it has at least so many entries. After a failure, repeats that write instead. */
+    private void writeTail(int minSize) throws IOException {
+        flushing.lock();
+        try {
+            KeyTail frozen = locked(() -> freeze(minSize));
+            if (frozen != null) {
+                KeyRun run = write(frozen.size(), frozenLsn, frozen::writeTo);
+                locked(() -> {
+                    runsLsn = frozenLsn;
+                    swap(List.of(), run, state.tails().subList(0, 1));
+                    return null;
+                });
+            }
+        } finally {
+            flushing.unlock();
+        }
+    }
+
+    /** Returns the tail to write, or null. */
+    private KeyTail freeze(int minSize) {
+        KeyTail tail = state.tails().get(0);
+        if (state.tails().size() > 1) {
+            return state.tails().get(1);
+        }
+        if (tail.size() == 0) {
+            runsChanged |= runsLsn != follower.lsn();
+            runsLsn = follower.lsn();
+            publish(state.runs(), List.of(new KeyTail(KeyTail.MIN_CAPACITY)));
+        }
+        if (tail.size() < minSize) {
+            return null;
+        }
+        frozenLsn = follower.lsn();
+        KeyTail next = new KeyTail(tail.size() >= tailLimit() ? tailCapacity() : KeyTail.MIN_CAPACITY);
+        publish(state.runs(), List.of(next, tail));
+        return tail;
+    }
+
+    /** Writes a run that is not part of the index yet, and caches its block indexes for non-blocking lookups. */
+    KeyRun write(long entries, long endLsn, KeyRunWriter.Contents contents) throws IOException {
+        KeyRun run = files.write(store, entries, endLsn, contents);
+        run.file.cacheIndexes();
+        return run;
+    }
+
+    /**
+     * Replaces runs with a new one.
+     *
+     * @param logEndLsn the end of the committed log contents that the new run depends on
+     */
+    void replace(List<KeyRun> old, KeyRun run, long logEndLsn) throws IOException {
+        locked(() -> {
+            horizon = Math.max(horizon, logEndLsn);
+            swap(old, run, state.tails());
+            return null;
+        });
+    }
+
+    private void swap(List<KeyRun> old, KeyRun run, List<KeyTail> tails) {
+        List<KeyRun> removed = new ArrayList<>(old);
+        List<KeyRun> kept = new ArrayList<>(state.runs());
+        kept.removeAll(old);
+        (run.entries == 0 ? removed : kept).add(run);
+        publish(List.copyOf(kept), List.copyOf(tails));
+        runsChanged = true;
+        for (KeyRun gone : removed) {
+            replaced.add(gone.id());
+            gone.file.release();
+        }
+    }
+
+    void addGap(Uuid topic) throws IOException {
+        locked(() -> {
+            gaps.add(topic);
+            return null;
+        });
+    }
+
+    List<Uuid> gapsAfter(Uuid topic, int limit) throws IOException {
+        return locked(() -> gaps.after(topic, limit));
+    }
+
+    /** Starts to close a gap. From now on, the topic's batches are either indexed or revoke the claim. */
+    TopicGaps.Claim claim(Uuid topic) throws IOException {
+        return locked(() -> {
+            follower.forget(topic);
+            return gaps.claim(topic, follower.lsn());
+        });
+    }
+
+    boolean holds(TopicGaps.Claim claim) throws IOException {
+        return locked(() -> gaps.holds(claim));
+    }
+
+    boolean hasGap(Uuid topic) throws IOException {
+        return locked(() -> !gaps.prove(topic));
+    }
+
+    /** Ends a claim. If the topic was built, its runs must have been added. */
+    void release(TopicGaps.Claim claim, boolean built, long logEndLsn) throws IOException {
+        locked(() -> {
+            horizon = built ? Math.max(horizon, logEndLsn) : horizon;
+            runsChanged |= built;
+            gaps.release(claim, built);
+            return null;
+        });
+    }
+
+    /** Commits new runs. Also writes the tail if the budget requires it, the log is idle, or a restart would repeat much. */
+    void flushIfDue(long nowMs) throws IOException {
+        boolean tailDue = locked(() -> {
+            if (follower.lsn() != idleLsn) {
+                idleLsn = follower.lsn();
+                idleSinceMs = nowMs;
+            }
+            boolean dirty = follower.lsn() != runsLsn
+                    || gaps.unflushed() > 0
+                    || state.tails().get(0).heapBytes() > 0;
+            long unflushedBytes = follower.bytesRead() - committedBytesRead;
+            cleanMs = dirty && cleanMs != 0 ? cleanMs : nowMs;
+            return dirty
+                    && ((nowMs - idleSinceMs >= IDLE_MS && unflushedBytes >= MIN_IDLE_FLUSH_BYTES)
+                            || nowMs - cleanMs >= MAX_UNFLUSHED_MS
+                            || unflushedBytes >= MAX_UNFLUSHED_BYTES
+                            || gaps.unflushed() >= MAX_UNFLUSHED_GAPS
+                            || account.shouldFlush());
+        });
+        if (tailDue || locked(() -> state.tails().get(0).size() >= tailLimit())) {
+            writeTail(tailDue ? 1 : tailLimit());
+        }
+        if (locked(() -> tailDue || runsChanged)) {
+            commit();
+        }
+    }
+
+    /** Makes the runs and gaps durable. */
+    void commit() throws IOException {
+        record Parts(long lsn, long horizon, List<Long> runs, List<Long> gaps, List<Long> replaced) {}
+        flushing.lock();
+        try {
+            Parts parts = locked(() -> {
+                List<Long> gapRuns = gaps.flush(replaced::add);
+                List<Long> runs = state.runs().stream().map(KeyRun::id).toList();
+                return new Parts(runsLsn, Math.max(horizon, runsLsn), runs, gapRuns, List.copyOf(replaced));
+            });
+            files.commit(hash, parts.lsn(), parts.horizon(), parts.runs(), parts.gaps(), parts.replaced());
+            locked(() -> {
+                runsChanged = !parts.runs()
+                        .equals(state.runs().stream().map(KeyRun::id).toList());
+                if (committedLsn != parts.lsn()) {
+                    committedLsn = parts.lsn();
+                    committedBytesRead = follower.bytesRead();
+                    cleanMs = 0;
+                }
+                return replaced.removeAll(parts.replaced());
+            });
+        } finally {
+            flushing.unlock();
+        }
+    }
+
+    /** Makes long work end soon. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Writes and commits everything. */
+    void flush() throws IOException {
+        writeTail(1);
+        if (locked(() -> runsChanged || gaps.unflushed() > 0)) {
+            commit();
+        }
+    }
+
+    /** Closes the files, once no lookup uses them. No build or merge may be running. Idempotent. */
+    void close() {
+        flushing.lock();
+        lock.lock();
+        try {
+            if (!closed) {
+                closed = true;
+                gaps.close();
+                account.close();
+                state.runs().forEach(run -> run.file.release());
+            }
+        } finally {
+            lock.unlock();
+            flushing.unlock();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.braid.protocol.keys;
+
+import io.braid.protocol.message.ByteReader;
+import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.text.KeyText;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * A point in the history of a key. A forward read returns the records at and above the offsets, and a backward read the
+ * records below them. A position stays valid through failovers, moves and added partitions, but only in its topic.
+ *
+ * @param offsets the offset in each partition, which is 0 for an omitted partition
+ */
+public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
+    private static final byte FORMAT = 1;
+
+    public KeyPosition {
+        if (topicId.equals(Uuid.ZERO_UUID)) {
+            throw new IllegalArgumentException("a position needs a topic id");
+        }
+        offsets.forEach((partition, offset) -> {
+            if (partition < 0 || offset < 0) {
+                throw new IllegalArgumentException("invalid position: partition=" + partition + " offset=" + offset);
+            }
+        });
+        offsets = offsets.size() <= 1 ? Map.copyOf(offsets) : Collections.unmodifiableMap(new TreeMap<>(offsets));
+    }
+
+    /**
+     * Parses the result of {@link #toText} for the same key.
+     *
+     * @throws IllegalArgumentException if the text is not a position of the key
+     */
+    public static KeyPosition parse(String text, byte[] key) {
+        KeyPosition position;
+        int keyChecksum;
+        try {
+            ByteReader in = new ByteReader(Base64.getUrlDecoder().decode(text));
+            if (in.readByte() != FORMAT) {
+                throw new MalformedException("unknown format");
+            }
+            keyChecksum = in.readInt32();
+            position = new KeyPosition(in.readUuid(), in.readMap(ByteReader::readVarint, ByteReader::readVarlong));
+            in.expectEnd();
+        } catch (IllegalArgumentException | MalformedException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a position; use the position that a read of the key returned", e);
+        }
+        if (keyChecksum != checksum(key)) {
+            throw new IllegalArgumentException("the position '" + text + "' belongs to another key than "
+                    + KeyText.quote(key) + "; use the position that a read of this key returned");
+        }
+        return position;
+    }
+
+    /** Returns an opaque form that is safe in URLs. It is bound to the key, because it would skip records of another. */
+    public String toText(byte[] key) {
+        ByteWriter out = new ByteWriter(48);
+        out.writeByte(FORMAT);
+        out.writeInt32(checksum(key));
+        out.writeUuid(topicId);
+        out.writeMap(offsets, ByteWriter::writeVarint, ByteWriter::writeVarlong);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
+    }
+
+    private static int checksum(byte[] key) {
+        CRC32C crc = new CRC32C();
+        crc.update(key);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,146 @@
+package io.braid.protocol.keys;
+
+import io.braid.protocol.keys.ReadKeysResponse.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+
+/** Merges the leaders' results for one key into a page, over one or more rounds of requests. Used by one thread. */
+final class PageBuilder {
+    private final KeyQuery query;
+    private final List<KeyRecord> records = new ArrayList<>();
+    private final Map<Integer, Long> next = new HashMap<>();
+    private long bytes;
+    private boolean more;
+    private boolean pending;
+    private boolean full;
+    private Optional<KeyVersion> version = Optional.empty();
+
+    /** Whether later rounds cannot change the version. */
+    private boolean versionSettled;
+
+    private long logStartOffset = -1;
+    private long lastStableOffset = -1;
+
+    PageBuilder(KeyQuery query) {
+        this.query = query;
+        query.position().ifPresent(start -> next.putAll(start.offsets()));
+        versionSettled = query.backward() && (query.position().isPresent() || query.timestampMs() != KeyQuery.NO_TIME);
+    }
+
+    /**
+     * Adds the results of one round, which started at {@link #position}.
+     *
+     * @param maxBytes the limit for all records of the page
+     * @param first whether the page's first record may exceed the limit
+     */
+    void add(List<Result> results, Uuid topicId, KeyPlacement placement, long maxBytes, boolean first) {
+        int[] taken = new int[results.size()];
+        for (int from = nextSource(results, taken); from >= 0; from = nextSource(results, taken)) {
+            KeyRecord record = results.get(from).records().get(taken[from]);
+            full = bytes + record.chargedBytes() > maxBytes && !(first && records.isEmpty());
+            if (full) {
+                break;
+            }
+            records.add(record);
+            bytes += record.chargedBytes();
+            taken[from]++;
+        }
+        full |= bytes >= maxBytes;
+        more = false;
+        pending &= query.backward();
+        for (int i = 0; i < taken.length; i++) {
+            Result result = results.get(i);
+            next.putAll(result.next());
+            // The next page starts with the first record of each partition that the merge has not taken.
+            for (int left = result.records().size() - 1; left >= taken[i]; left--) {
+                KeyRecord record = result.records().get(left);
+                next.put(record.partition(), record.offset() + (query.backward() ? 1 : 0));
+            }
+            more |= result.more() || taken[i] < result.records().size();
+            pending |= result.pending();
+            if (result.lastStableOffset() >= 0) {
+                logStartOffset = result.logStartOffset();
+                lastStableOffset = result.lastStableOffset();
+            }
+        }
+        if (!versionSettled && (query.backward() || !more)) {
+            settleVersion(results, topicId, placement);
+        }
+    }
+
+    /** Returns the result with the next record, or -1 if there is none or a leader's next record is still unknown. */
+    private int nextSource(List<Result> results, int[] taken) {
+        int best = -1;
+        KeyRecord head = null;
+        for (int i = 0; i < taken.length && records.size() < query.maxRecords(); i++) {
+            Result result = results.get(i);
+            if (taken[i] < result.records().size()) {
+                KeyRecord other = result.records().get(taken[i]);
+                if (head == null
+                        || KeyRecord.precedes(
+                                other.timestampMs(),
+                                other.partition(),
+                                head.timestampMs(),
+                                head.partition(),
+                                query.backward())) {
+                    best = i;
+                    head = other;
+                }
+            } else if (result.more()) {
+                return -1;
+            }
+        }
+        return best;
+    }
+
+    private void settleVersion(List<Result> results, Uuid topicId, KeyPlacement placement) {
+        long lastOffset = Result.UNKNOWN;
+        for (Result result : results) {
+            if (result.lastOffset() == Result.UNDEFINED) {
+                versionSettled = true;
+                return;
+            }
+            lastOffset = Math.max(lastOffset, result.lastOffset());
+        }
+        if (lastOffset != Result.UNKNOWN) {
+            versionSettled = true;
+            version = Optional.of(new KeyVersion(topicId, placement.fingerprint(), lastOffset));
+        }
+    }
+
+    /** Returns whether another round would add nothing. */
+    boolean isComplete() {
+        return !more || full || recordsLeft() == 0;
+    }
+
+    /** Returns whether the byte limit was reached. */
+    boolean isFull() {
+        return full;
+    }
+
+    /** Returns whether the page says nothing yet about the key. */
+    boolean isBlank() {
+        return more && records.isEmpty();
+    }
+
+    int recordsLeft() {
+        return query.maxRecords() - records.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    Map<Integer, Long> position() {
+        return Map.copyOf(next);
+    }
+
+    KeyPage build(Uuid topicId) {
+        return new KeyPage(
+                records, new KeyPosition(topicId, next), more, pending, version, logStartOffset, lastStableOffset);
+    }
+}
