@@ -6,6 +6,9 @@ metadata:
   name: braid
   labels:
     app.kubernetes.io/name: braid
+  annotations:
+    # While "true", an admission policy pauses rollouts until all other pods are available.
+    braid.io/guard: "true"
 spec:
   serviceName: braid-nodes
   replicas: 3
@@ -16,6 +19,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without an explicit partition, a pod that you delete during a rollout returns with its old template.
+    rollingUpdate:
+      partition: 0
   # Gives clients time to find a restarted pod before the next one stops.
   minReadySeconds: 30
   selector:
@@ -27,14 +33,15 @@ spec:
         app.kubernetes.io/name: braid
       annotations:
         # Restarts the pods when Helm changes their configuration.
-        checksum/config: f440027640d9a8f89caf450abdcb2ed3c98b4bf442ba8752bd95003b8b95d16a
+        checksum/config: dcaf72420618b399e4e697059afcf6ff64a5ffbe94a0b2f7ad059d831e2324f4
         prometheus.io/port: "9644"
         prometheus.io/scrape: "true"
     spec:
       # Otherwise the braid service injects variables such as BRAID_PORT, which are not valid configuration keys.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 60
+      # A stop transfers leadership and writes checkpoints, which can take two minutes.
+      terminationGracePeriodSeconds: 120
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
@@ -57,17 +64,99 @@ spec:
           labelSelector:
             matchLabels:
               app.kubernetes.io/name: braid
-      containers:
-        - name: braid
+      initContainers:
+        # Does nothing without the ConfigMap braid-restore, which you can therefore remove without restarting the pods.
+        - name: restore
+          command:
+            - bash
+            - -c
+            - |
+              [ -n "$RESTORE_OPTIONS" ] || exit 0
+              [[ ,$BRAID_CONTROLLER_QUORUM_VOTERS =~ ,\ *$BRAID_NODE_ID@ ]] || export BRAID_PROCESS_ROLES=broker
+              mapfile -t options <<< "$RESTORE_OPTIONS"
+              BRAID_JVM_OPTS="-Xmx$BRAID_HEAP $BRAID_JVM_OPTS" exec /opt/braid/bin/braid restore --if-needed --wait "${options[@]}"
           image: braid:latest
           imagePullPolicy: IfNotPresent
-          # Pods that are not voters run only a broker.
+          resources:
+            limits:
+              memory: 3Gi
+            requests:
+              cpu: "1"
+              memory: 3Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: data
+              mountPath: /var/lib/braid
+            - name: secure
+              mountPath: /etc/braid
+              readOnly: true
+            # Native libraries of the compression codecs are unpacked here.
+            - name: tmp
+              mountPath: /tmp
+          envFrom:
+            - configMapRef:
+                name: braid
+            # Exists only in a secured cluster, and overrides the ConfigMap above.
+            - configMapRef:
+                name: braid-secure
+                optional: true
+          env:
+            - name: BRAID_NODE_ID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: BRAID_ADVERTISED_LISTENERS
+              value: $(CLIENT_PROTOCOL)://$(POD_NAME).braid-nodes.$(POD_NAMESPACE).svc:9092
+            - name: BRAID_ADVERTISED_INTER_BROKER_LISTENER
+              value: $(POD_NAME).braid-nodes.$(POD_NAMESPACE).svc:9095
+            - name: RESTORE_OPTIONS
+              valueFrom:
+                configMapKeyRef:
+                  name: braid-restore
+                  key: options
+                  optional: true
+      containers:
+        - name: braid
           command:
             - bash
             - -c
             - |
               [[ ,$BRAID_CONTROLLER_QUORUM_VOTERS =~ ,\ *$BRAID_NODE_ID@ ]] || export BRAID_PROCESS_ROLES=broker
               exec /opt/braid/bin/braid start
+          image: braid:latest
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 3Gi
+            requests:
+              cpu: "1"
+              memory: 3Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: data
+              mountPath: /var/lib/braid
+            - name: secure
+              mountPath: /etc/braid
+              readOnly: true
+            # Native libraries of the compression codecs are unpacked here.
+            - name: tmp
+              mountPath: /tmp
           envFrom:
             - configMapRef:
                 name: braid
@@ -119,26 +208,6 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          resources:
-            limits:
-              memory: 3Gi
-            requests:
-              cpu: "1"
-              memory: 3Gi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - name: data
-              mountPath: /var/lib/braid
-            - name: secure
-              mountPath: /etc/braid
-              readOnly: true
-            # Native libraries of the compression codecs are unpacked here.
-            - name: tmp
-              mountPath: /tmp
       volumes:
         # Keys and certificates. A node reloads them when they change.
         - name: secure

@@ -1,6 +1,7 @@
 """Tests the objects that the Helm chart renders, and the values that it rejects. run.sh runs it in the repository's root."""
 
 import json
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -10,11 +11,12 @@ import check
 import yaml
 
 CHART = "deploy/helm/braid"
+RESTORE = "--set=objectStorage.url=s3://new,restore.from=s3://old,restore.point=p1,restore.clusterId=prod-2"
 FEATURES = "--values=tests/kubernetes/values.yaml"
 
 
 def helm(*arguments):
-    return subprocess.run(["helm", *arguments, "--kube-version=1.35.0"], capture_output=True, text=True)
+    return subprocess.run(["helm", arguments[0], "--kube-version=1.35.0", *arguments[1:]], capture_output=True, text=True)
 
 
 def render(*options, release="braid"):
@@ -66,6 +68,30 @@ class ChartTest(unittest.TestCase):
         self.assertNotEqual(pod(render("--set=config.flush=group")), original)
         self.assertEqual(pod(render("--set=replicas=5")), original)
 
+    def test_restore_changes_no_pod_and_gives_all_the_same_options(self):
+        objects = render(RESTORE, "--set=replicas=4,restore.partial=true")
+        self.assertEqual(pod(objects), pod(render("--set=objectStorage.url=s3://new,replicas=4")))
+        options = objects["ConfigMap/braid-restore"]["data"]["options"].split("\n")
+        self.assertEqual(options, ["--from=s3://old", "--point=p1", "--cluster-id=prod-2", "--brokers=1,2,3,4", "--partial"])
+
+    def test_memory_that_fits_the_limit_is_accepted(self):
+        render("--set=resources.limits.memory=2368Mi")
+        render("--set=heap=4g,upgrade.skipChecks={memory}")
+        (container,) = pod(render("--set=heap=2g,directMemory=640m"))["spec"]["containers"]
+        self.assertIn("-XX:MaxDirectMemorySize=640m", container["command"][-1])
+        self.assertIn("adds up to 2,368 MiB", " ".join(Path("docs/guides/sizing.md").read_text().split()))
+
+    def test_every_deployment_allows_the_same_time_to_stop(self):
+        seconds = re.search(r"TimeoutStopSec=(\d+)", Path("deploy/systemd/braid.service").read_text())[1]
+        self.assertEqual(pod(render())["spec"]["terminationGracePeriodSeconds"], int(seconds))
+        self.assertIn(f"stop_grace_period: {seconds}s", Path("docker-compose.yml").read_text())
+
+    def test_rollouts_are_guarded_where_kubernetes_has_admission_policies(self):
+        policy = "ValidatingAdmissionPolicy/braid.default.guard.braid.io"
+        self.assertIn(policy, render("--kube-version=1.30.0-eks-1"))
+        self.assertNotIn(policy, render("--kube-version=1.29.9"))
+        self.assertNotIn(policy, render("--set=upgrade.guard=false"))
+
     def test_releases_share_no_names_or_selectors(self):
         objects = render(FEATURES, "--set=monitoring.dashboards=false", release="orders")
         self.assertNotRegex(json.dumps(objects), r'braid-|io/name": "braid')
@@ -94,7 +120,13 @@ class ChartTest(unittest.TestCase):
             "security.secretName=keys": "set security.enabled",
             "replicas=1": "controllers=3 exceeds replicas=1",
             "heap=1Gi": "heap",
-            "heap=2g": "exceeds half of resources.limits.memory=3Gi",
+            "heap=1536m": "need 3424Mi, which exceeds resources.limits.memory=3Gi",
+            "directMemory=2g": "need 3392Mi",
+            "resources.limits.memory=2.2Gi": "need 2368Mi",
+            "resources.limits.memory=2400M": "need 2368Mi",
+            "resources.limits.memory=2000000000": "need 2368Mi",
+            "objectStorage.url=s3://new,restore.from=s3://old,restore.clusterId=a": "also needs restore.point",
+            "restore.point=p1": "restore.from is empty",
             "image.repository=braid:latest": "repository",
             "config.log.retention.ms=1": "log",
             "config.listeners=SSL://:1": "config sets listeners",

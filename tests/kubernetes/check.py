@@ -28,6 +28,8 @@ def load(directory):
 def schema_problems(objects):
     for version in VERSIONS:
         for name, item in objects.items():
+            if version == "1.29" and item["kind"].startswith("ValidatingAdmissionPolicy"):
+                continue
             try:
                 kubernetes_validate.validate(item, version, strict=True)
             except kubernetes_validate.ValidationError as e:

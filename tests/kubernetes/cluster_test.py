@@ -76,7 +76,7 @@ class Scenario:
         run("kubectl", "create", "secret", "generic", "s3", "--from-literal=access-key=braid", "--from-literal=secret-key=braid-secret")
 
     def plain_manifests_are_accepted(self):
-        run("kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "-f", "deploy/kubernetes/secure", "-f", "deploy/kubernetes")
+        run("kubectl", "apply", "--dry-run=server", "--warnings-as-errors", "--recursive", "-f", "deploy/kubernetes")
 
     def single_unsecured_node_serves_clients(self):
         values = f"--set=replicas=1,controllers=1,heap=256m,gateway.enabled=true,gateway.allowPlaintext=true,gateway.host={GATEWAY}"

@@ -32,19 +32,21 @@ class ControlPlane:
     """Sets KUBECONFIG for helm and kubectl. The processes stop when the ExitStack closes."""
 
     def __init__(self, work, cleanup):
+        self.work = work
         self.port = free_port()
         self.token = secrets.token_hex()
         key, certificate, config = work / "api.key", work / "api.pem", work / "kubeconfig"
         run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1",
             "-keyout", key, "-out", certificate)
         self.tls = ssl.create_default_context(cafile=certificate)
-        (work / "tokens").write_text(f"{self.token},test,test,system:masters\n")
+        (work / "tokens").write_text(f"{self.token},test,test,system:masters\n{self.token}-2,system:kube-controller-manager,manager,system:masters\n")
         config.write_text(json.dumps({
             "clusters": [{"name": "test", "cluster": {"server": f"https://127.0.0.1:{self.port}", "certificate-authority": str(certificate)}}],
             "users": [{"name": "test", "user": {"token": self.token}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test", "namespace": "default"}}],
             "current-context": "test",
         }))
+        (work / "manager").write_text(config.read_text().replace(self.token, f"{self.token}-2"))
         os.environ.update(KUBECONFIG=str(config), KUBECACHEDIR=str(work / "cache"))
         processes = []
 
@@ -66,10 +68,13 @@ class ControlPlane:
               "--endpoint-reconciler-type=none", "--disable-admission-plugins=TaintNodesByCondition",
               "--feature-gates=PodTopologyLabelsAdmission=true")
         wait_for("the API server", ready)
-        common = [f"--kubeconfig={config}", "--secure-port=0", "--leader-elect=false"]
+        common = [f"--kubeconfig={work}/manager", "--secure-port=0", "--leader-elect=false"]
         start("kube-scheduler", *common)
         start("kube-controller-manager", *common, "--controllers=statefulset,disruption,serviceaccount,persistentvolume-binder",
               f"--flex-volume-plugin-dir={work}/plugins")
+
+    def log(self, program):
+        return (self.work / f"{program}.log").read_text()
 
     def request(self, method, path, body=None, allow=()):
         """Calls the core API. A relative path is in the default namespace. Fails on an error status that is not allowed."""

@@ -1,4 +1,5 @@
-"""A substitute for the kubelet, which needs more privileges than a test machine may have. Supports only the fields that the chart uses."""
+"""A substitute for the kubelet, which needs more privileges than a test machine may have. Supports only the fields that the chart uses,
+and skips the init container, which restore_test.py covers."""
 
 import base64
 import os

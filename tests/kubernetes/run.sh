@@ -3,15 +3,9 @@
 # Requires helm or micromamba, and python3 with venv. Installs the kubernetes-validate package into a virtual environment (VENV).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-venv=${VENV:-/var/tmp/braid-kubernetes-validate-1.37}
-if [ ! -e "$venv/.complete" ]; then
-  rm -rf "$venv"
-  python3 -m venv "$venv"
-  "$venv/bin/pip" install -q --disable-pip-version-check kubernetes-validate==1.37.0
-  touch "$venv/.complete"
-fi
 # shellcheck source=tools.sh
 . "$here/tools.sh"
+install_python
 cd "$here/../.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

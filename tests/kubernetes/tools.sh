@@ -11,6 +11,17 @@ install_tool() { # PROGRAM PACKAGE VERSION
   PATH=$prefix/bin:$PATH
 }
 
+# Creates the virtual environment $venv, which has kubernetes-validate and PyYAML.
+install_python() {
+  venv=${VENV:-/var/tmp/braid-kubernetes-validate-1.37}
+  if [ ! -e "$venv/.complete" ]; then
+    rm -rf "$venv"
+    python3 -m venv "$venv"
+    "$venv/bin/pip" install -q --disable-pip-version-check kubernetes-validate==1.37.0
+    touch "$venv/.complete"
+  fi
+}
+
 command -v helm > /dev/null || install_tool helm kubernetes-helm 4.2.0
 # Keeps the tests away from the user's clusters, and Python's cache out of the checkout.
 unset "${!HELM_@}" "${!KUBERNETES_@}"

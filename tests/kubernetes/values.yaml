@@ -2,8 +2,8 @@
 replicas: 4
 heap: 256m
 resources:
-  requests: {cpu: 100m, memory: 768Mi}
-  limits: {memory: 768Mi}
+  requests: {cpu: 100m, memory: 784Mi}
+  limits: {memory: 784Mi}
 config:
   shards.per.pool: 4
   log.retention.ms: 864000000

@@ -12,8 +12,11 @@ image:
 replicas: 3
 controllers: 3
 
-# At most half of the memory limit. The rest is for buffers and the page cache.
+# The memory limit must cover the heap, the direct memory and the JVM, which needs 256Mi plus 1/16 of the heap.
+# The rest is for the page cache.
 heap: 1g
+# Defaults to the size of the heap.
+directMemory: ""
 resources:
   requests:
     cpu: "1"
@@ -52,6 +55,21 @@ objectStorage:
   # A secret with the keys access-key and secret-key. Without it, brokers use the role of their service account or machine.
   credentialsSecret: ""
 
+# Fills the empty volumes of a new installation from a restore point. Requires objectStorage.url.
+restore:
+  # The objectStorage.url of the cluster that created the point.
+  from: ""
+  # A point or a hold that "braid backup list" shows.
+  point: ""
+  # An unused id for the new cluster.
+  clusterId: ""
+  # The id of the source cluster, which avoids listing the entire store.
+  sourceCluster: ""
+  # A file in extraVolumeMounts with the remote.storage.s3 keys of the source, if they differ from those of objectStorage.
+  sourceConfig: ""
+  # Continues without corrupt or missing objects.
+  partial: false
+
 # One address for clients outside Kubernetes. Every pod forwards their requests to the leaders.
 gateway:
   enabled: false
@@ -80,7 +98,9 @@ monitoring:
 upgrade:
   # Gives clients time to find a restarted pod before the next one stops.
   minReadySeconds: 30
-  # The safety checks to skip in this upgrade: ready, replicas, controllers, security, objectStorage.
+  # Pauses rollouts while another pod is unavailable. Needs Kubernetes 1.30, and permission to create a ValidatingAdmissionPolicy.
+  guard: true
+  # The safety checks to skip in this upgrade: ready, replicas, controllers, security, objectStorage, restore, memory.
   skipChecks: []
 
 # Requires a separate machine for each pod. Disable it only for development.

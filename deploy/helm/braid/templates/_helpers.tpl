@@ -19,7 +19,25 @@ app.kubernetes.io/name: {{ .Release.Name }}
 {{- toYaml $variables }}
 {{- end }}
 
-{{/* Converts a size such as 512m, 1g or 3Gi to MiB. */}}
+{{/* Converts a size of the JVM, such as 512m or 1g, to MiB. */}}
 {{- define "braid.mebibytes" -}}
-{{ mul (regexFind "^[0-9]+" .) (regexMatch "[gG]" . | ternary 1024 1) }}
+{{ mul (regexFind "^[0-9]+" .) (hasSuffix "g" . | ternary 1024 1) }}
+{{- end }}
+
+{{/* Converts a quantity of Kubernetes, such as 1.5Gi, 3G or 2e9, to MiB. */}}
+{{- define "braid.quantityMebibytes" -}}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- $unit := regexFind "[A-Za-z]*$" . }}
+{{- divf (mulf (trimSuffix $unit .) (get $units $unit | default 1e15)) 1048576 | floor | int64 }}
+{{- end }}
+
+{{- define "braid.restoreOptions" -}}
+{{- with .Values.restore }}
+{{- $brokers := untilStep 1 (add1 $.Values.replicas | int) 1 | join "," }}
+{{- $options := list (print "--from=" .from) (print "--point=" .point) (print "--cluster-id=" .clusterId) (print "--brokers=" $brokers) }}
+{{- with .sourceCluster }}{{ $options = append $options (print "--source-cluster=" .) }}{{ end }}
+{{- with .sourceConfig }}{{ $options = append $options (print "--source-config=" .) }}{{ end }}
+{{- if .partial }}{{ $options = append $options "--partial" }}{{ end }}
+{{- join "\n" $options }}
+{{- end }}
 {{- end }}

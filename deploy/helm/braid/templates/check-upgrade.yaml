@@ -4,7 +4,14 @@
   {{- $secured := not (empty (lookup "v1" "ConfigMap" $.Release.Namespace (print $.Release.Name "-secure"))) }}
   {{- $running := int .spec.replicas }}
   {{- $problems := dict }}
-  {{- if lt (int .status.readyReplicas) $running }}
+  {{- $restore := dig "data" "options" "" (lookup "v1" "ConfigMap" $.Release.Namespace (print $.Release.Name "-restore")) }}
+  {{- $restoring := and $restore (not .status.readyReplicas) }}
+  {{- if and $.Values.restore.from (not $restoring) (ne $restore (include "braid.restoreOptions" $)) }}
+    {{- $_ := set $problems "restore" "restore fills only the empty volumes of a new installation; remove the restore values" }}
+  {{- else if and $restoring (not $.Values.restore.from) }}
+    {{- $_ := set $problems "restore" "no pod is ready, so without the restore values an empty cluster could start; keep them" }}
+  {{- end }}
+  {{- if and (lt (int .status.readyReplicas) $running) (not $restoring) }}
     {{- $_ := set $problems "ready" (printf "only %d of %d pods are ready, so restarting another can stop writes; wait for them" (int .status.readyReplicas) $running) }}
   {{- end }}
   {{- if lt (int $.Values.replicas) $running }}

@@ -7,8 +7,18 @@
     {{- fail (printf "controllers=%v exceeds replicas=%v; lower controllers" .controllers .replicas) }}
   {{- end }}
   {{- $limit := dig "limits" "memory" "" (.resources | default dict) | toString }}
-  {{- if and (regexMatch "^[0-9]+[MG]i?$" $limit) (gt (mul 2 (include "braid.mebibytes" .heap)) (int (include "braid.mebibytes" $limit))) }}
-    {{- fail (printf "heap=%s exceeds half of resources.limits.memory=%s; raise the limit" .heap $limit) }}
+  {{- $direct := .directMemory | default .heap }}
+  {{- $heap := include "braid.mebibytes" .heap }}
+  {{- $overhead := add 256 (div $heap 16) }}
+  {{- $needed := add $heap (include "braid.mebibytes" $direct) $overhead }}
+  {{- if and $limit (gt $needed (int64 (include "braid.quantityMebibytes" $limit))) (not (has "memory" .upgrade.skipChecks)) }}
+    {{- fail (printf "heap=%s, directMemory=%s and %dMi for the JVM need %dMi, which exceeds resources.limits.memory=%s; raise the limit, or lower heap or directMemory. To proceed, add --set 'upgrade.skipChecks={memory}'" .heap $direct $overhead $needed $limit) }}
+  {{- end }}
+  {{- if and .restore.from (not (and .restore.point .restore.clusterId .objectStorage.url)) }}
+    {{- fail "restore.from also needs restore.point, restore.clusterId and objectStorage.url, so that all pods restore the same cluster; set them" }}
+  {{- end }}
+  {{- if and (not .restore.from) (compact (values .restore)) }}
+    {{- fail "restore.from is empty, so the other restore values have no effect; set it, or remove them" }}
   {{- end }}
   {{- if and .gateway.enabled (not .gateway.host) }}
     {{- fail "gateway.host is empty; set it to the name by which clients reach the gateway" }}

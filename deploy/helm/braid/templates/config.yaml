@@ -23,7 +23,7 @@ metadata:
   labels:
     {{ include "braid.label" . }}
 data:
-  # At most half of the memory limit. The rest is for buffers and the page cache.
+  # The memory limit must cover the heap, the direct memory, the JVM and the page cache; see docs/guides/sizing.md.
   BRAID_HEAP: {{ .Values.heap }}
   # The security protocol of the client listener, used in the advertised addresses.
   CLIENT_PROTOCOL: PLAINTEXT

@@ -5,6 +5,9 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{ include "braid.label" . }}
+  annotations:
+    # While "true", an admission policy pauses rollouts until all other pods are available.
+    braid.io/guard: {{ quote .Values.upgrade.guard }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
@@ -15,6 +18,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without an explicit partition, a pod that you delete during a rollout returns with its old template.
+    rollingUpdate:
+      partition: 0
   # Gives clients time to find a restarted pod before the next one stops.
   minReadySeconds: {{ .Values.upgrade.minReadySeconds }}
   selector:
@@ -33,7 +39,8 @@ spec:
       # Otherwise the braid service injects variables such as BRAID_PORT, which are not valid configuration keys.
       enableServiceLinks: false
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 60
+      # A stop transfers leadership and writes checkpoints, which can take two minutes.
+      terminationGracePeriodSeconds: 120
       securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
       {{- range $field := list "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
       {{- with index $.Values $field }}{{ dict $field . | toYaml | nindent 6 }}{{ end }}
@@ -60,61 +67,36 @@ spec:
           labelSelector:
             matchLabels:
               {{ include "braid.label" . }}
-      containers:
-        - name: braid
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Pods that are not voters run only a broker.
+      initContainers:
+        # Does nothing without the ConfigMap {{ .Release.Name }}-restore, which you can therefore remove without restarting the pods.
+        - name: restore
           command:
             - bash
             - -c
             - |
-              [[ ,$BRAID_CONTROLLER_QUORUM_VOTERS =~ ,\ *$BRAID_NODE_ID@ ]] || export BRAID_PROCESS_ROLES=broker
+              [ -n "$RESTORE_OPTIONS" ] || exit 0
+              {{- include "braid.prepare" . | nindent 14 }}
+              mapfile -t options <<< "$RESTORE_OPTIONS"
+              BRAID_JVM_OPTS="-Xmx$BRAID_HEAP $BRAID_JVM_OPTS" exec /opt/braid/bin/braid restore --if-needed --wait "${options[@]}"
+          {{- include "braid.container" . | nindent 10 }}
+            - name: RESTORE_OPTIONS
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ .Release.Name }}-restore
+                  key: options
+                  optional: true
+      containers:
+        - name: braid
+          command:
+            - bash
+            - -c
+            - |
+              {{- include "braid.prepare" . | nindent 14 }}
               {{- if .Values.racks.enabled }}
               : "${BRAID_BROKER_RACK:?the pod has no label {{ .Values.racks.podLabel }}; use Kubernetes 1.35 or later, or change racks.podLabel}"
               {{- end }}
               exec /opt/braid/bin/braid start
-          envFrom:
-            - configMapRef:
-                name: {{ .Release.Name }}
-            # Exists only in a secured cluster, and overrides the ConfigMap above.
-            - configMapRef:
-                name: {{ .Release.Name }}-secure
-                optional: {{ not .Values.security.enabled }}
-          env:
-            - name: BRAID_NODE_ID
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: POD_NAMESPACE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.namespace
-            - name: BRAID_ADVERTISED_LISTENERS
-              value: $(CLIENT_PROTOCOL)://$(POD_NAME).{{ .Release.Name }}-nodes.$(POD_NAMESPACE).svc:9092
-                {{- with .Values.gateway }}{{ if .enabled }},GATEWAY://{{ .host }}:{{ .port }}{{ end }}{{ end }}
-            - name: BRAID_ADVERTISED_INTER_BROKER_LISTENER
-              value: $(POD_NAME).{{ .Release.Name }}-nodes.$(POD_NAMESPACE).svc:9095
-            {{- if .Values.racks.enabled }}
-            - name: BRAID_BROKER_RACK
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['{{ .Values.racks.podLabel }}']
-            {{- end }}
-            {{- with $secret := .Values.objectStorage.credentialsSecret }}
-            {{- range list "access" "secret" }}
-            - name: BRAID_REMOTE_STORAGE_S3_{{ upper . }}_KEY
-              valueFrom:
-                secretKeyRef:
-                  name: {{ quote $secret }}
-                  key: {{ . }}-key
-            {{- end }}
-            {{- end }}
-            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- include "braid.container" . | nindent 10 }}
           ports:
             - name: kafka
               containerPort: 9092
@@ -146,22 +128,6 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
-            - name: data
-              mountPath: /var/lib/braid
-            - name: secure
-              mountPath: /etc/braid
-              readOnly: true
-            # Native libraries of the compression codecs are unpacked here.
-            - name: tmp
-              mountPath: /tmp
-            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         # Keys and certificates. A node reloads them when they change.
         - name: secure
