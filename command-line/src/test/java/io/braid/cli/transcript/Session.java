@@ -118,8 +118,12 @@ final class Session {
         return output;
     }
 
-    private List<String> request(List<String> words, String body) throws IOException, InterruptedException {
+    private List<String> request(List<String> words, String body) throws Exception {
         String path = words.get(1);
+        if (path.equals("/metrics")) {
+            // The gauges of the busiest shards and partitions exist only after an interval with traffic.
+            commands.run("", "consume", "letters", "--from-beginning", "--max=1", "--bootstrap=" + address("kafka"));
+        }
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address("admin") + path))
                 .method(words.get(0), HttpRequest.BodyPublishers.ofString(body));
         if (path.matches("/(v1|subjects|schemas|config)\\b.*")) {
