@@ -417,6 +417,11 @@ public final class LogRecovery {
         }
         replay.finish();
         for (Segment segment : taken) {
+            int marked = LogPosition.segment(forcedMark);
+            if (segment.ordinal() >= marked) {
+                long flushed = segment.ordinal() == marked ? LogPosition.position(forcedMark) : 0;
+                segment.file().rewrite(flushed, segment.endPosition());
+            }
             SealedFiles.cutAndMove(files, segment);
         }
         files.removeQueues();

@@ -6,13 +6,16 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.disk.SegmentStore;
 import io.braid.protocol.records.FileSource;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /**
  * A reference-counted segment file. It is opened on first use and closed when the log has dropped it and the last
@@ -39,6 +42,9 @@ public final class SegmentFile implements FileSource {
     private volatile FileMapping mapping;
     /** The batches verified since the file was opened, or null as long as all data comes from this process's writes. */
     private volatile CheckedBatches checked;
+
+    private final Object forcing = new Object();
+    private IOException forceFailure; // guarded by forcing
 
     private final boolean missing;
     private int references = 1;
@@ -167,18 +173,53 @@ public final class SegmentFile implements FileSource {
 
     /** Fsyncs the data of a file that was appended to. */
     public void force() throws IOException {
-        msync();
-        channel().force(false);
+        force(OptionalLong.empty());
+    }
+
+    /**
+     * Fails permanently after its first failure. Linux reports a failed writeback only once and marks the pages as clean,
+     * so the fsync of another thread would succeed without writing them.
+     */
+    private void force(OptionalLong size) throws IOException {
+        synchronized (forcing) {
+            if (forceFailure != null) {
+                throw new IOException("an earlier fsync of " + path.getFileName() + " failed", forceFailure);
+            }
+            try {
+                msync();
+                FileChannel channel = channel();
+                if (size.isPresent() && channel.size() > size.getAsLong()) {
+                    channel.truncate(size.getAsLong());
+                }
+                channel.force(size.isPresent());
+            } catch (IOException e) {
+                forceFailure = e instanceof ClosedChannelException ? null : e;
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Writes a range again with its current contents, so that the next fsync includes it. After a failed fsync, even in an
+     * earlier process, the page cache returns data that the disk lacks.
+     */
+    public void rewrite(long from, long to) throws IOException {
+        ByteBuffer piece = PIECES.get();
+        for (long at = from; at < to; at += piece.limit()) {
+            piece.clear().limit((int) Math.min(piece.capacity(), to - at));
+            reader().read(piece, at);
+            for (piece.flip(); piece.hasRemaining(); ) {
+                channel().write(piece, at + piece.position());
+            }
+            if (piece.limit() == 0) {
+                throw new EOFException(path.getFileName() + " ends at " + at + " instead of " + to);
+            }
+        }
     }
 
     /** Removes everything after {@code size} from a file that was appended to, and fsyncs its data and metadata. */
     void truncateAndForce(long size) throws IOException {
-        msync();
-        FileChannel channel = channel();
-        if (channel.size() > size) {
-            channel.truncate(size);
-        }
-        channel.force(true);
+        force(OptionalLong.of(size));
     }
 
     private void msync() throws IOException {
