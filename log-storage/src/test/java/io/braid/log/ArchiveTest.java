@@ -423,6 +423,22 @@ class ArchiveTest {
     }
 
     @Test
+    void replicaThatStillIndexesCompactedBatchesInMemoryReturnsNoAbortedRecord() throws IOException {
+        PartitionKey table = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
+        follower.maintains = false;
+        for (int round = 0; round < 2; round++) {
+            records.write(table, "kept", 10);
+            records.write(table, "aborted", 10, true);
+            records.write(table, "kept", 10);
+            for (int step = 0; step < 6; step++) {
+                shard.leader.compact();
+                shard.settle(1000);
+                records.checkAll();
+            }
+        }
+    }
+
+    @Test
     void aFailedDownloadIsNotReportedAfterTheLastObjectIsDeleted() throws IOException {
         write(TIERED, 5);
         shard.settle(1000);

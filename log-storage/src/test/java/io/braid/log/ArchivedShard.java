@@ -202,6 +202,9 @@ final class ArchivedShard implements AutoCloseable {
         final RemoteStorage remote;
         LogFixture files;
 
+        /** Whether the log seals its rolled segments. */
+        boolean maintains = true;
+
         /** A job that has taken its snapshots and runs in a later step. */
         private Runnable job;
 
@@ -261,7 +264,9 @@ final class ArchivedShard implements AutoCloseable {
         boolean step() throws IOException {
             files.nowMs = nowMs;
             log().rewriteBelow(commitLsn);
-            files.maintain();
+            if (maintains) {
+                files.maintain();
+            }
             if (job != null) {
                 Runnable started = job;
                 job = null;
