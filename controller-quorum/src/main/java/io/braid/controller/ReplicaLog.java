@@ -33,6 +33,16 @@ public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<
                         .anyMatch(own -> own.leaderEpoch() == end.leaderEpoch() && own.endLsn() >= end.endLsn());
     }
 
+    /** Returns whether the other log is known to end with entries whose LSNs belong to a later epoch in this log. */
+    public boolean replaces(ReplicaLog other) {
+        return end().leaderEpoch() > other.end().leaderEpoch()
+                && epochs.stream()
+                        .filter(own -> own.leaderEpoch() <= other.end().leaderEpoch())
+                        .findFirst()
+                        .filter(shared -> shared.endLsn() < other.end().endLsn())
+                        .isPresent();
+    }
+
     @Override
     public String toString() {
         return "broker " + brokerId + " epoch " + end().leaderEpoch() + " end " + end().endLsn()

@@ -16,8 +16,8 @@ import java.util.Optional;
  * has. A single replica can commit entries, so the comparison needs all logs. Pure.
  *
  * <ul>
- *   <li>Divergent logs need the last leader's epoch. Otherwise that leader may have committed the older branch, and
- *       then lost its own epoch in a power failure. The shard waits for an operator, as it does if the newest log has
+ *   <li>Divergent logs need the last leader's epoch, or that leader's log on the newer branch. Otherwise it may have committed
+ *       the older branch, and then lost its own epoch in a power failure. The shard waits for an operator, as it does if the newest log has
  *       a gap.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
  *       disks, which the metadata does not keep.
@@ -78,7 +78,15 @@ public final class LogComparison {
         // A leader has all entries committed before its epoch, so only a later leader can have committed a divergent
         // tail. That leader's own epoch may have been lost from every log. The current epoch has no leader.
         boolean endsInLastEpoch = best.end().leaderEpoch() == shard.leaderEpoch() - 1;
-        if (!endsInLastEpoch && !logs.stream().allMatch(best::contains)) {
+        // The last leader had all committed entries, so a tail that contradicts the rest of its log was never
+        // committed.
+        Optional<ReplicaLog> lastLeader = logs.stream()
+                .filter(log -> log.brokerId() == shard.lastKnownLeader() && !log.hasGap() && best.contains(log))
+                .findFirst();
+        if (!endsInLastEpoch
+                && !logs.stream()
+                        .allMatch(log -> best.contains(log)
+                                || lastLeader.filter(last -> last.replaces(log)).isPresent())) {
             return waiting("the logs diverge, and none has entries from the last leader");
         }
         List<Long> brokerEpochs = logs.stream().map(ReplicaLog::brokerEpoch).toList();

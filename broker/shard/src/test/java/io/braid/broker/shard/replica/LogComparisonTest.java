@@ -27,6 +27,8 @@ class LogComparisonTest {
                 "never written            | empty     | empty     | empty     | 2",
                 "uncommitted longer tail  | 5:21 3:20 | 3:90      | 5:22 3:20 | 3",
                 "last epochs are missing  | 2:20      | 3:30 2:20 | 2:10      | 2",
+                "leader on newer branch   | 3:25 2:20 | 3:30 2:20 | 2:28      | 2",
+                "leader skipped an epoch  | 3:25 1:20 | 2:28 1:20 | 3:30 1:20 | 3",
                 "gap in an equal log      | 5:30      | 5:30 gap  | 5:10      | 1",
                 "gap in a shorter log     | 5:20 gap  | 5:10      | 5:30      | 3"
             })
@@ -43,6 +45,9 @@ class LogComparisonTest {
             value = {
                 "5:30 gap  | 5:20      | 5:20 | on broker 1, has a gap",
                 "2:25      | 3:30 2:20 | 2:10 | the logs diverge",
+                "2:20      | 3:30 2:20 | 2:25 | the logs diverge",
+                "3:25 2:20 gap | 3:30 2:20 | 2:28 | the logs diverge",
+                "3:25      | 3:30      | 2:28 | the logs diverge",
                 "2:15 1:10 | 3:30 1:20 | 1:10 | the logs diverge",
                 "5:30      | 5:10 old  | 5:30 | brokers [2] are unavailable"
             })
