@@ -366,10 +366,10 @@ public final class BrokerSession implements AutoCloseable {
      * Returns whether a registration error is permanent. Two errors are retried for a while: a duplicate registration,
      * because the controller may not have expired an earlier process yet, and an invalid request, because the cluster
      * may be about to be created. The retry period starts at the first rejection, because the controllers may have
-     * taken arbitrarily long to start.
+     * taken arbitrarily long to start. A controller's full disk is retried without a limit, and that controller reports it.
      */
     private boolean isPermanentRejection(Errors error) {
-        if (error == Errors.NOT_CONTROLLER) {
+        if (error == Errors.NOT_CONTROLLER || error == Errors.KAFKA_STORAGE_ERROR) {
             return false;
         }
         long nowNs = runtime.nowNs();
