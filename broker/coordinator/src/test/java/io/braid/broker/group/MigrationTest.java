@@ -134,6 +134,9 @@ class MigrationTest {
 
         assertEquals(GroupType.CLASSIC, group().type());
         assertEquals(Errors.NONE, a.heartbeat());
+        // Consumers rejoin after this error, and stop after GROUP_ID_NOT_FOUND.
+        assertEquals(Errors.UNKNOWN_MEMBER_ID.code(), h.heartbeat(beat("b", 2)).errorCode());
+        assertEquals(Errors.NONE.code(), h.heartbeat(join("b", "orders")).errorCode());
     }
 
     @Test

@@ -55,6 +55,12 @@ public final class ServerAssignedProtocol implements ConsumerProtocol {
         String groupId = request.groupId();
         Group group = context.group(groupId).orElse(null);
         if (!(group instanceof ServerAssignedGroup)) {
+            if (group instanceof ClassicGroup && request.memberEpoch() > 0) {
+                // The expiry of this member has downgraded the group. GROUP_ID_NOT_FOUND would stop the consumer.
+                return ConsumerHeartbeat.errorResponse(
+                        Errors.UNKNOWN_MEMBER_ID,
+                        "Member " + request.memberId() + " is not a member of group " + groupId + ".");
+            }
             if (request.memberEpoch() != 0
                     || (group instanceof AssignedGroup && (!group.isEmpty() || group.usesQueues()))) {
                 return ConsumerHeartbeat.errorResponse(Errors.GROUP_ID_NOT_FOUND, notFound(groupId, group != null));
