@@ -29,7 +29,7 @@ record AddParticipants(
     @Override
     public void decide(TransactionContext context) {
         TransactionState state = context.usableState(key).orElse(null);
-        Errors error = state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : producer.check(state);
+        Errors error = state == null ? Errors.INVALID_PRODUCER_ID_MAPPING : producer.checkWrite(state);
         if (error != Errors.NONE) {
             context.respond(reply, error);
         } else if (state.status().isEnding()) {

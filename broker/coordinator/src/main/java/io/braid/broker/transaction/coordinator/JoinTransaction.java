@@ -29,7 +29,7 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
         TransactionState state = context.usableState(key()).orElse(null);
         Errors error = state == null
                 ? Errors.INVALID_PRODUCER_ID_MAPPING
-                : new ProducerIdentity(join.producerId(), join.producerEpoch()).check(state);
+                : new ProducerIdentity(join.producerId(), join.producerEpoch()).checkWrite(state);
         if (error != Errors.NONE) {
             context.respond(reply, Joined.failed(error));
         } else if (state.status().isEnding()) {

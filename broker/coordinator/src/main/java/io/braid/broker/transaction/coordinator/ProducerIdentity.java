@@ -13,4 +13,9 @@ record ProducerIdentity(long id, short epoch) {
         }
         return epoch == state.producerEpoch() ? Errors.NONE : Errors.PRODUCER_FENCED;
     }
+
+    /** Like {@link #check} for a write. No transaction may start in the highest epoch, because no abort could fence it. */
+    Errors checkWrite(TransactionState state) {
+        return epoch > TransactionState.LAST_EPOCH && id == state.producerId() ? Errors.PRODUCER_FENCED : check(state);
+    }
 }

@@ -154,7 +154,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
      * @param formerEpoch the producer's epoch if it may recover, otherwise -1
      */
     static void abort(TransactionContext context, String id, TransactionState state, short formerEpoch) {
-        short fencing = (short) (state.producerEpoch() + 1);
+        // Release 0.4.0 could store an open transaction in the highest epoch.
+        short fencing = (short) Math.min(state.producerEpoch() + 1, Short.MAX_VALUE);
         context.write(
                 id,
                 state.ending(

@@ -7,6 +7,7 @@ import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.coordinator.TransactionDriver.Sent;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,24 @@ class TransactionCoreTest {
         driver.acknowledgeMarkers();
         assertThat(join.response.error()).isEqualTo(Errors.NONE);
         assertThat(driver.end("t", producer, true, true).error).isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
+    }
+
+    @Test
+    void noTransactionStartsInTheEpochThatFencesTheLastOne() {
+        ProducerIdentity producer = begin("t");
+        while (producer.epoch() < TransactionState.LAST_EPOCH) {
+            producer = driver.init("t").response;
+        }
+        driver.add("t", producer, 1);
+        driver.advance(TimeUnit.HOURS.toMillis(1));
+        assertThat(driver.markerRequests.peek().end().producerEpoch()).isEqualTo(Short.MAX_VALUE);
+        driver.acknowledgeMarkers();
+
+        ProducerIdentity fencing = in(producer, Short.MAX_VALUE);
+
+        assertThat(driver.adding("t", fencing, 1).response).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.join("t", fencing, 1, false).response.error()).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(driver.init("t").response.epoch()).isZero();
     }
 
     @Test
