@@ -260,6 +260,15 @@ groups:
           summary: '{{ $labels.instance }} found a corrupt state file and reopened its shard.'
           runbook: docs/guides/troubleshoot.md#braidstaterebuilt
 
+      - alert: BraidShardDefect
+        expr: increase(braid_shard_defects_total[1h]) > 0
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: 'An unexpected exception took a shard offline on {{ $labels.instance }}.'
+          runbook: docs/guides/troubleshoot.md#braidsharddefect
+
       - alert: BraidKeyIndexFails
         expr: braid_key_index_failing{job="braid"} > 0
         for: 1m

@@ -3,6 +3,8 @@ package io.braid.controller;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import io.braid.protocol.invariant.Invariants;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,9 +51,25 @@ public final class MetadataState {
         }
         Decision decision = Decisions.decide(proposal.command(), image, index);
         ClusterImage next = decision.records().isEmpty() ? image : image.apply(index, decision.records());
+        for (MetadataRecord record : decision.records()) {
+            if (record instanceof MetadataRecord.ShardChanged changed) {
+                image.shard(changed.shard().id()).ifPresent(before -> checkChange(before, changed.shard()));
+            }
+        }
         CommandResult result = decision.result().at(next.version());
         RequestTable nextRequests = forgetOldIncarnation(proposal.command()).with(proposal.id(), result, index);
         return new Applied(new MetadataState(next, nextRequests), decision.records(), result);
+    }
+
+    /** Only logs, because every controller would throw at the same entry, also after a restart. */
+    private static void checkChange(ShardImage before, ShardImage after) {
+        int elections = after.leader() == before.leader() ? 0 : 1;
+        Invariants.expect(after.leaderEpoch() >= before.leaderEpoch() + elections, "each leader has a new epoch");
+        Invariants.expect(after.version() > before.version(), "each change of a shard has a new version");
+        Invariants.expect(after.replicas().containsAll(after.isr()), "only replicas are in the ISR");
+        Invariants.expect(
+                after.leader() == ShardImage.NO_LEADER || after.isr().contains(after.leader()),
+                "the leader is in the ISR");
     }
 
     /**

@@ -12,6 +12,8 @@ import io.braid.log.segment.Segment;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.TransactionTable;
 import io.braid.log.write.SegmentWriter;
+import io.braid.protocol.invariant.Invariants;
+import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
@@ -56,6 +58,9 @@ final class EntryApplier {
     }
 
     void onCommitted(long lsn) {
+        if (commitLsn != Long.MAX_VALUE) {
+            Invariants.checkOrder(commitLsn, lsn, "the commit LSN does not decrease");
+        }
         commitLsn = lsn;
         undo.onCommitted(lsn);
         tables.transactions.onCommitted(tables.partitions, lsn);
@@ -144,6 +149,7 @@ final class EntryApplier {
 
     /** Advances past the entry that was just applied. */
     private void onApplied(long next) {
+        Invariants.checkOrder(nextLsn + 1, next, "each entry advances the LSN");
         if (nextLsn >= commitLsn) {
             undo.onApplied(next);
         }
@@ -152,6 +158,8 @@ final class EntryApplier {
 
     /** @param endBefore the end position of the previous entry in the segment */
     private void applyBatch(long endBefore, int row, ByteBuffer buffer, int batch) {
+        Invariants.checkOrder(
+                tables.partitions.nextOffset(row), BatchHeader.baseOffset(buffer, batch), "offsets are not reused");
         boolean uncommitted = nextLsn >= commitLsn;
         if (uncommitted) {
             undo.onBatch(nextLsn, endBefore, tables, row, buffer, batch);

@@ -48,6 +48,13 @@ final class LogLifecycle {
         return failure;
     }
 
+    /** Fails the log but not its directory, because the cause is in memory. */
+    void distrust(RuntimeException cause) {
+        if (failure == null) {
+            failure = new IOException("its state in memory may be inconsistent", cause);
+        }
+    }
+
     /** Returns false if the log was already closed. */
     boolean close() {
         boolean first = !closed;

@@ -195,6 +195,11 @@ public final class SharedLog implements AutoCloseable {
         return lifecycle.failedOnStore();
     }
 
+    /** Rejects all further changes, and makes {@link #close} write no checkpoint. The next recovery replays the entries. */
+    public void distrust(RuntimeException cause) {
+        lifecycle.distrust(cause);
+    }
+
     /** Returns whether a row could not be loaded, after which the log must be closed. */
     public boolean stateHasFailed() {
         return tables.hasFailed();

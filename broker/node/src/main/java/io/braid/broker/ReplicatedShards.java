@@ -23,11 +23,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Adapts this broker's shards to the interfaces that replication uses. Thread-safe. */
 final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSource.Logs, SnapshotTarget {
-    private final Shards shards;
+
     private final ShardReplication replication;
 
     ReplicatedShards(Shards shards) {
-        this.shards = shards;
+
         this.replication = shards.replication();
     }
 
@@ -63,9 +63,10 @@ final class ReplicatedShards implements LeaderShards, FollowerShards, SnapshotSo
 
     @Override
     public void snapshot(int shardId, boolean forMove, SnapshotSource.SnapshotCallback found) {
-        if (!shards.inspect(shardId, log -> snapshot(log, forMove, found))) {
-            found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not host the shard");
-        }
+        replication.withLeadersLog(
+                shardId,
+                log -> snapshot(log, forMove, found),
+                () -> found.failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the shard"));
     }
 
     private static void snapshot(SharedLog log, boolean forMove, SnapshotSource.SnapshotCallback found) {

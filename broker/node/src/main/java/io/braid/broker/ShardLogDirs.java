@@ -80,7 +80,7 @@ final class ShardLogDirs implements LogDirs {
         boolean submitted = shards.inspect(shardId, log -> {
             try {
                 opened.complete(log.tableSnapshot().reader());
-            } catch (SegmentDeletedException e) {
+            } catch (SegmentDeletedException | RuntimeException e) {
                 opened.completeExceptionally(new KafkaStorageException(e));
             }
         });

@@ -1,5 +1,6 @@
 package io.braid.log.state;
 
+import io.braid.protocol.invariant.Invariants;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -109,6 +110,7 @@ public final class StateBudget {
         }
 
         private void set(long nowHeld, long nowUnflushed, boolean nowFlushing) {
+            Invariants.expect(nowHeld >= 0 && nowUnflushed >= 0, "the memory of a shard's state is not negative");
             held.addAndGet(nowHeld - heldBytes);
             unflushed.addAndGet(nowUnflushed - unflushedBytes);
             beingFlushed.addAndGet((nowFlushing ? nowUnflushed : 0) - (flushing ? unflushedBytes : 0));

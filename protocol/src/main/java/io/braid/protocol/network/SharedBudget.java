@@ -1,6 +1,7 @@
 package io.braid.protocol.network;
 
 import io.braid.protocol.Principal;
+import io.braid.protocol.invariant.Invariants;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -117,8 +118,10 @@ public final class SharedBudget {
             return;
         }
         synchronized (this) {
-            heldBy(user)[0] += change;
+            long[] own = heldBy(user);
+            own[0] += change;
             used += change;
+            Invariants.expect(own[0] >= 0, "a user releases no more of a budget than the user holds");
         }
         if (pool != null) {
             pool.adjust(user, change);

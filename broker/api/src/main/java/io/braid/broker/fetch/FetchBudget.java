@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.protocol.invariant.Invariants;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -54,7 +55,7 @@ public final class FetchBudget {
     /** Adjusts the reserved bytes unconditionally, because a response's first batch may exceed every limit. */
     public void add(long bytes) {
         held.addAndGet(bytes);
-        heldByConnection.addAndGet(bytes);
+        Invariants.expect(heldByConnection.addAndGet(bytes) >= 0, "a connection releases only its own fetch memory");
     }
 
     public void release(long bytes) {

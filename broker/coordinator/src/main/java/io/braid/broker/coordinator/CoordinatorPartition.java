@@ -174,7 +174,13 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     public void inspect(boolean omitTooLarge, Consumer<C> query, Consumer<Errors> otherwise) {
         boolean submitted = log.run(partition, nowMs -> {
             if (phase == Phase.ACTIVE) {
-                query.accept(core);
+                try {
+                    query.accept(core);
+                } catch (RuntimeException e) {
+                    LOG.error("event=coordinator_request_failed topic={} partition={}", name, partition, e);
+                    events.failed(e);
+                    otherwise.accept(Errors.UNKNOWN_SERVER_ERROR);
+                }
             } else if (phase == Phase.TOO_LARGE && omitTooLarge) {
                 otherwise.accept(Errors.NOT_COORDINATOR);
             } else {

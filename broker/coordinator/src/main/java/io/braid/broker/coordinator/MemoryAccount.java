@@ -3,6 +3,7 @@ package io.braid.broker.coordinator;
 import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.CoordinatorMemory.Share;
+import io.braid.protocol.invariant.Invariants;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -110,6 +111,7 @@ public final class MemoryAccount {
             return;
         }
         bytes += moreBytes;
+        Invariants.expect(bytes >= 0, "a coordinator releases only memory that it has charged");
         peakBytes = Math.max(peakBytes, bytes);
         (loading ? memory.loading : memory.active).addAndGet(moreBytes);
         Charge charge = key.equals(admittedKey)

@@ -334,6 +334,13 @@ public final class HealthChecks {
                         "replicas whose key index cannot be built or written: " + count(failingIndexes),
                         "search the broker's log for event=key_index_failed");
             }
+            if (increase(Metric.SHARD_DEFECTS, HOUR_MS) > 0) {
+                report(
+                        Alert.SHARD_DEFECT,
+                        broker,
+                        "an unexpected exception took a shard offline in the last hour",
+                        "report the stack trace of event=shard_offline as a bug");
+            }
             if (increase(Metric.STATE_REBUILDS, HOUR_MS) > 0) {
                 report(
                         Alert.STATE_REBUILT,

@@ -425,6 +425,11 @@ enum Metric {
             Kind.COUNTER,
             "rebuilds",
             "The number of times that a shard was reopened to rebuild corrupt state from its log."),
+    SHARD_DEFECTS(
+            "braid.shard.defects",
+            Kind.COUNTER,
+            "defects",
+            "The number of times that a broken invariant or another unexpected exception took a shard offline."),
     KEY_INDEX_ENTRIES(
             "braid.key.index.entries", Kind.GAUGE, "records", "The number of records in the files of the key indexes."),
     KEY_INDEX_BYTES("braid.key.index.bytes", Kind.GAUGE, "bytes", "The size of the key indexes on disk."),

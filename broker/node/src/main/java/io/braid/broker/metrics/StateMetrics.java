@@ -26,6 +26,7 @@ public final class StateMetrics {
         meters.counter(Metric.STATE_REJECTIONS, transactions::rejections, "transactions");
         meters.counter(Metric.STATE_DEFERRED_FETCHES, counters.deferredFetches()::sum);
         meters.counter(Metric.STATE_REBUILDS, counters.rebuilds()::sum);
+        meters.counter(Metric.SHARD_DEFECTS, counters.defects()::sum);
         meters.gauge(Metric.OPEN_TRANSACTIONS_LIMIT, transactions::limit);
     }
 

@@ -30,6 +30,7 @@ public enum Alert {
     OPEN_TRANSACTIONS_NEAR_LIMIT("BraidOpenTransactionsNearLimit", false),
     SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
+    SHARD_DEFECT("BraidShardDefect", false),
     KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),
     COORDINATOR_NOT_LOADED("BraidCoordinatorNotLoaded", true),

@@ -34,10 +34,19 @@ final class Acknowledgements {
 
     /** Completes or parks the queued tasks, after all their batches have been appended or have failed. */
     void onAppended() {
-        for (int i = 0; i < pending.size(); i++) {
-            completeOrPark(pending.get(i));
+        int taken = 0;
+        try {
+            while (taken < pending.size()) {
+                completeOrPark(pending.get(taken++));
+            }
+        } finally {
+            // After an exception, the shard fails the remaining tasks, and must not complete the others again.
+            if (taken < pending.size()) {
+                pending.subList(0, taken).clear();
+            } else {
+                pending.clear();
+            }
         }
-        pending.clear();
     }
 
     private void completeOrPark(AppendTask task) {
@@ -110,6 +119,7 @@ final class Acknowledgements {
         @Override
         public void reached() {
             if (task.waitForCommit()) {
+                assert task.ackLsn() <= replica.commitLsn() : "acks=all completes before its commit";
                 task.appends().forEach(replica::complete);
             }
             task.onDone().run();

@@ -182,7 +182,7 @@ final class AssignedShards {
             assignments.remove(id); // The next image retries.
             return;
         }
-        host.thread().submitBlocking(nowMs -> {
+        host.submit(nowMs -> {
             int epochBefore = host.leaderEpoch();
             assignHost(host, now, nowMs);
             if (host.leaderEpoch() != epochBefore) {
@@ -275,7 +275,7 @@ final class AssignedShards {
             ShardAssignment now = assignments.get(host.shardId());
             ClusterImage image = latest;
             if (now != null) {
-                host.thread().submitBlocking(nowMs -> {
+                host.submit(nowMs -> {
                     // Within an epoch, the log may hold topics that are newer than the image.
                     if (!host.assignAfter(previous, now, nowMs)) {
                         host.sweep().start(image);
@@ -308,7 +308,7 @@ final class AssignedShards {
                 ShardHost opened = openOrDefer(shardId);
                 ShardAssignment assignment = assignments.get(shardId);
                 if (assignment != null) {
-                    opened.thread().submitBlocking(nowMs -> assignHost(opened, assignment, nowMs));
+                    opened.submit(nowMs -> assignHost(opened, assignment, nowMs));
                 }
             }
         }

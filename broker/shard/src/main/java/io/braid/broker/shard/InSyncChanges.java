@@ -2,6 +2,8 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.Command;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +21,7 @@ final class InSyncChanges {
     private final ShardReplica replica;
     private final InSyncWithdrawal withdrawal;
     private final InSyncProposer proposer;
-    private final ShardThread thread;
+    private final Consumer<LongConsumer> shardThread;
     private final Runnable onLeaderResult;
 
     /**
@@ -32,13 +34,13 @@ final class InSyncChanges {
             ShardReplica replica,
             InSyncWithdrawal withdrawal,
             InSyncProposer proposer,
-            ShardThread thread,
+            Consumer<LongConsumer> shardThread,
             Runnable onLeaderResult) {
         this.shardId = shardId;
         this.replica = replica;
         this.withdrawal = withdrawal;
         this.proposer = proposer;
-        this.thread = thread;
+        this.shardThread = shardThread;
         this.onLeaderResult = onLeaderResult;
     }
 
@@ -61,7 +63,7 @@ final class InSyncChanges {
                 command.inSync());
         var unused = proposer.propose(command).whenComplete((result, thrown) -> {
             Errors error = thrown == null ? result.error() : Errors.REQUEST_TIMED_OUT;
-            thread.submitBlocking(nowMs -> onResult(command, error, nowMs));
+            shardThread.accept(nowMs -> onResult(command, error, nowMs));
         });
     }
 
@@ -81,7 +83,7 @@ final class InSyncChanges {
                 command.version(),
                 command.inSync());
         var unused = proposer.propose(command)
-                .whenComplete((result, thrown) -> thread.submitBlocking(nowMs -> {
+                .whenComplete((result, thrown) -> shardThread.accept(nowMs -> {
                     if (thrown != null || result.error() != Errors.NONE) {
                         LOG.info(
                                 "event=in_sync_set_not_left shard={} error={}",

@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.log.table.RowPrefetch;
 import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
@@ -24,12 +25,15 @@ final class LoadQueue<T> {
         }
     }
 
-    private final RowReads reads;
+    private final BiConsumer<RowPrefetch, ShardMessage> reads;
     private final ObjLongConsumer<T> release;
     private final ArrayDeque<Waiting<T>> queue = new ArrayDeque<>();
 
-    /** @param release receives each write and the time in milliseconds */
-    LoadQueue(RowReads reads, ObjLongConsumer<T> release) {
+    /**
+     * @param reads see {@link ShardHost#readRows}
+     * @param release receives each write and the time in milliseconds
+     */
+    LoadQueue(BiConsumer<RowPrefetch, ShardMessage> reads, ObjLongConsumer<T> release) {
         this.reads = reads;
         this.release = release;
     }
@@ -45,7 +49,7 @@ final class LoadQueue<T> {
         if (added.read) {
             releaseRead(nowMs);
         } else {
-            reads.read(rows, laterMs -> {
+            reads.accept(rows, laterMs -> {
                 added.read = true;
                 releaseRead(laterMs);
             });
@@ -54,9 +58,8 @@ final class LoadQueue<T> {
 
     private void releaseRead(long nowMs) {
         while (!queue.isEmpty() && queue.peek().read) {
-            Waiting<T> next = queue.remove();
-            next.rows.install();
-            release.accept(next.write, nowMs);
+            queue.element().rows.install(); // If this throws, the shard cancels the write.
+            release.accept(queue.remove().write, nowMs);
         }
     }
 

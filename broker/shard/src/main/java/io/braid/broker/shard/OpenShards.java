@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,27 +184,52 @@ final class OpenShards {
     /** Submits an action to the shard's thread. Returns false if the shard is not open or the queue is full. */
     boolean submit(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
-        return host != null && host.thread().submit(nowMs -> action.run(host, nowMs));
+        return host != null && host.thread().submit(nowMs -> host.run(action, nowMs));
+    }
+
+    /** Submits an action that responds to a caller. Runs {@code unavailable} if the action is not submitted or throws. */
+    void submit(int shardId, HostAction action, Runnable unavailable) {
+        ShardHost host = hosts.get(shardId);
+        if (host == null || !host.thread().submit(orElse(host, action, unavailable))) {
+            unavailable.run();
+        }
+    }
+
+    private static ShardMessage orElse(ShardHost host, HostAction action, Runnable failed) {
+        return nowMs -> {
+            if (!host.run(action, nowMs)) {
+                failed.run();
+            }
+        };
+    }
+
+    /** Computes a value on the shard's thread. The result is {@code unavailable} if that is not submitted or throws. */
+    <T> CompletableFuture<T> query(int shardId, BiFunction<ShardHost, Long, T> query, T unavailable) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        submit(shardId, (host, nowMs) -> result.complete(query.apply(host, nowMs)), () -> result.complete(unavailable));
+        return result;
     }
 
     /** Submits an action if the shard is open, even if the queue is full; see {@link ShardThread#submitControl}. */
     void submitControl(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
         if (host != null) {
-            host.thread().submitControl(nowMs -> action.run(host, nowMs));
+            host.thread().submitControl(nowMs -> host.run(action, nowMs));
         }
     }
 
     /**
      * Runs an action for a follower's fetch on the calling thread if possible, and otherwise submits it. Wakes an idle
      * thread only if {@link FollowerWakeups} says so.
+     *
+     * @param failed runs if the action throws
      */
-    boolean submit(ReplicaFetch fetch, HostAction action) {
+    boolean submit(ReplicaFetch fetch, HostAction action, Runnable failed) {
         ShardHost host = hosts.get(fetch.shardId());
         if (host == null) {
             return false;
         }
-        ShardMessage message = nowMs -> action.run(host, nowMs);
+        ShardMessage message = orElse(host, action, failed);
         if (host.thread().writeHere(nowMs -> host.tryServeInline(fetch, message, nowMs))) {
             return true;
         }

@@ -5,6 +5,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
 import io.braid.log.table.RowPrefetch;
 import java.util.ArrayDeque;
+import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import org.agrona.collections.Int2IntCounterMap;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,7 +44,7 @@ final class ParkedAppends {
     ParkedAppends(
             SharedLog log,
             ShardReplica replica,
-            RowReads reads,
+            BiConsumer<RowPrefetch, ShardMessage> reads,
             StateCounters counters,
             ObjLongConsumer<AppendTask> release) {
         this.log = log;

@@ -46,7 +46,7 @@ final class ReplicaFollowing {
         this.replica = replica;
         this.notifier = notifier;
         this.counters = counters;
-        this.loading = new LoadQueue<>(host.rowReads(), this::onLoaded);
+        this.loading = new LoadQueue<>(host::readRows, this::onLoaded);
     }
 
     /** Returns the next fetch position. */

@@ -48,7 +48,7 @@ final class ShardAppends {
         this.replica = replica;
         this.transactions = transactions;
         this.closed = closed;
-        this.parked = new ParkedAppends(log, replica, host.rowReads(), counters, this::proceed);
+        this.parked = new ParkedAppends(log, replica, host::readRows, counters, this::proceed);
         this.held = new HeldAppends(replica);
         this.acks = new Acknowledgements(replica);
         this.isolation = new LeaderIsolation(replica);

@@ -125,7 +125,12 @@ public final class ShardCut implements AutoCloseable {
     /** Resumes commits, and completes once the snapshot is committed. Fails if the hold has not lasted until now. */
     public CompletableFuture<Void> release() {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        if (!host.thread().submit(nowMs -> release(result))) {
+        ShardMessage message = nowMs -> {
+            if (!host.run((same, atMs) -> release(result), nowMs)) {
+                fail(result, shardId(), "is offline");
+            }
+        };
+        if (!host.thread().submit(message)) {
             fail(result, shardId(), "is overloaded");
         }
         return result;
@@ -149,7 +154,7 @@ public final class ShardCut implements AutoCloseable {
 
     /** Must not block the JDK's timer thread, and must succeed even if the shard's queue is full. */
     private void expire() {
-        host.thread().submitControl(nowMs -> endHold());
+        host.thread().submitControl(nowMs -> host.run((same, atMs) -> endHold(), nowMs));
     }
 
     /** Returns whether commits were still held. */

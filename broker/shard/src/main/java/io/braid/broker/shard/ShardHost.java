@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -42,7 +43,8 @@ import org.slf4j.event.Level;
  * ({@link GroupFlush}) and log maintenance ({@link LogMaintenance}).
  *
  * <p>The host and its components are owned by the shard thread; other threads use {@link Shards} and
- * {@link ShardReplication}. A log failure takes only this shard offline.
+ * {@link ShardReplication}. A log failure takes only this shard offline. So does an unexpected exception, after which
+ * {@link ShardRebuilds} recovers the shard from its files.
  */
 final class ShardHost implements TransactionParticipant.Host {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
@@ -96,6 +98,7 @@ final class ShardHost implements TransactionParticipant.Host {
 
     private boolean dirty;
     private boolean offline;
+    private volatile boolean defective;
     private volatile boolean awaitsRebuild;
 
     ShardHost(int shardId, SharedLog log, ShardThread thread, RowReads rowReads, Context context) {
@@ -132,7 +135,8 @@ final class ShardHost implements TransactionParticipant.Host {
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
                 context.config().brokerId(), log.lostEntries().isPresent());
-        this.inSync = new InSyncChanges(shardId, replica, withdrawal, context.proposer(), thread, this::markDirty);
+        this.inSync =
+                new InSyncChanges(shardId, replica, withdrawal, context.proposer(), this::submit, this::markDirty);
         this.maintenance = new LogMaintenance(log, replica, context.background(), () -> submit(nowMs -> markDirty()));
         this.archive = new ShardArchiving(this, log, replica);
         this.wakeups = new FollowerWakeups(context.config().brokerId());
@@ -150,7 +154,35 @@ final class ShardHost implements TransactionParticipant.Host {
 
     @Override
     public void submit(LongConsumer step) {
-        thread.submitBlocking(step::accept);
+        thread.submitBlocking(nowMs -> run((host, atMs) -> step.accept(atMs), nowMs));
+    }
+
+    /** Runs an action on this shard. Returns false if it threw, in which case the caller must fail its request. */
+    boolean run(OpenShards.HostAction action, long nowMs) {
+        try {
+            thread.checkOwner();
+            action.run(this, nowMs);
+            return true;
+        } catch (RuntimeException e) {
+            onException(e);
+            return false;
+        }
+    }
+
+    /** Handles an exception that has interrupted a change of this shard at an unknown point. */
+    void onException(RuntimeException e) {
+        if (offline || e instanceof RejectedExecutionException) {
+            LOG.warn("event=shard_message_failed shard={}", shardId, e); // The log is closed, or the node is stopping.
+        } else {
+            // The next recovery decides about an I/O error, unless the log already knows that it has failed.
+            defective = !log.stateIsCorrupt() && !log.stateHasFailed();
+            goOffline(e);
+        }
+    }
+
+    /** Returns whether an unexpected exception has taken the shard offline. Any thread. */
+    boolean isDefective() {
+        return defective;
     }
 
     SharedLog log() {
@@ -159,6 +191,11 @@ final class ShardHost implements TransactionParticipant.Host {
 
     ShardReplica replica() {
         return replica;
+    }
+
+    /** See {@link RowReads#read}. */
+    void readRows(RowPrefetch rows, ShardMessage then) {
+        rowReads.read(rows, nowMs -> run((host, atMs) -> then.run(atMs), nowMs));
     }
 
     RowReads rowReads() {
@@ -176,6 +213,15 @@ final class ShardHost implements TransactionParticipant.Host {
 
     ShardReads reads() {
         return reads;
+    }
+
+    /** Like {@link #run} for a read, without an allocation. */
+    void read(Shards.ShardRead read) {
+        try {
+            read.run(reads, reads);
+        } catch (RuntimeException e) {
+            onException(e);
+        }
     }
 
     /** May be called from any thread. */
@@ -349,9 +395,9 @@ final class ShardHost implements TransactionParticipant.Host {
             step.accept(nowMs);
             return;
         }
-        rowReads.read(rows, laterMs -> {
+        readRows(rows, laterMs -> {
             if (!offline) {
-                rows.install();
+                run((host, atMs) -> rows.install(), laterMs);
             }
             step.accept(laterMs);
         });
@@ -361,7 +407,7 @@ final class ShardHost implements TransactionParticipant.Host {
     void finish(long nowMs) {
         dirty = false;
         appendAndCommit(nowMs);
-        maintain(nowMs);
+        run(ShardHost::maintain, nowMs);
     }
 
     /**
@@ -373,8 +419,17 @@ final class ShardHost implements TransactionParticipant.Host {
         return writeHere(
                 task.appends().size(),
                 task.sizeBytes(),
-                () -> thread.run(atMs -> appends.add(task, atMs), nowMs),
+                () -> append(task, (host, atMs) -> appends.add(task, atMs), nowMs),
                 nowMs);
+    }
+
+    /** Runs an action that queues a task, and completes the task even if the action throws. */
+    void append(AppendTask task, OpenShards.HostAction queue, long nowMs) {
+        // If the task was already queued, going offline has failed its batches.
+        if (!run(queue, nowMs) && task.appends().stream().anyMatch(append -> append.error() == Errors.NONE)) {
+            task.fail(Errors.KAFKA_STORAGE_ERROR, "the log of shard " + shardId + " is offline");
+            task.onDone().run();
+        }
     }
 
     /** Like {@link #tryAppendInline} for a coordinator's task, which appends one batch of at most {@code bytes}. */
@@ -402,9 +457,16 @@ final class ShardHost implements TransactionParticipant.Host {
         if (batches < 0 || (batches > 0 && !log.hasRoom(batches, entries.sizeInBytes(), nowMs))) {
             return false;
         }
-        pollInline(() -> thread.run(atMs -> following.apply(response, next, atMs), nowMs), nowMs);
+        pollInline(() -> apply(response, next, nowMs), nowMs);
         onInlineAppend(batches, nowMs);
         return true;
+    }
+
+    /** See {@link ReplicaFollowing#apply}. */
+    void apply(FetchResult response, Consumer<FollowerPosition> next, long nowMs) {
+        if (!run((host, atMs) -> following.apply(response, next, atMs), nowMs)) {
+            next.accept(FollowerPosition.failed(shardId, Errors.KAFKA_STORAGE_ERROR));
+        }
     }
 
     /** Returns whether the log has lost entries, and this replica has not left the ISR since. */
@@ -454,6 +516,8 @@ final class ShardHost implements TransactionParticipant.Host {
             }
         } catch (UncheckedIOException e) {
             goOffline(e);
+        } catch (RuntimeException e) {
+            onException(e);
         }
     }
 
@@ -546,7 +610,7 @@ final class ShardHost implements TransactionParticipant.Host {
 
     /** Reports that the log is durable below {@code lsn}. Called on the flush thread. */
     void flushed(long lsn) {
-        thread.submitBlocking(nowMs -> onFlushed(lsn));
+        submit(nowMs -> onFlushed(lsn));
     }
 
     /** Takes the shard offline after a failed fsync, which leaves the disk state unknown. Flush thread. */
@@ -567,10 +631,14 @@ final class ShardHost implements TransactionParticipant.Host {
     }
 
     void tick(long nowMs) {
+        run(ShardHost::runTimers, nowMs);
+    }
+
+    private void runTimers(long nowMs) {
         inSync.withdraw(nowMs);
         deletions.tick();
         if (offline) {
-            awaitsRebuild = (log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();
+            awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();
         } else {
             replica.tick(nowMs);
             sweep.tick(nowMs);
@@ -648,6 +716,11 @@ final class ShardHost implements TransactionParticipant.Host {
             return;
         }
         offline = true;
+        if (e instanceof RuntimeException unexpected && (defective || !(e instanceof UncheckedIOException))) {
+            defective = true;
+            log.distrust(unexpected);
+            context.counters().defects().increment();
+        }
         withdrawal.onFailed();
         LOG.error("event=shard_offline shard={}", shardId, e);
         if (replica.leads()) {

@@ -3,6 +3,8 @@ package io.braid.broker.shard;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -12,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reopens the shards whose state on disk is corrupt, or whose recovery could not read the object store. A rebuild may
+ * Reopens the shards whose state on disk is corrupt, whose code has thrown an exception, or whose recovery could not
+ * read the object store. A rebuild may
  * replay an entire log, so it runs on a separate thread, and the other shards continue to follow the metadata. It is
  * retried until it succeeds or the shard moves away. Clients receive retriable errors meanwhile. Thread-safe.
  */
@@ -21,6 +24,11 @@ final class ShardRebuilds implements AutoCloseable {
     private static final long MAX_RETRY_S = 30;
     private static final long CLOSE_TIMEOUT_S = 30;
 
+    /** A request that always throws must not keep the disk and the controllers busy with one shard. */
+    static final long DEFECT_INTERVAL_MS = 30_000;
+
+    private final Map<Integer, Long> nextAfterDefectMs = new HashMap<>();
+    private final NodeRuntime runtime;
     private final OpenShards open;
     private final AssignedShards assigned;
     private final StateCounters counters;
@@ -29,6 +37,7 @@ final class ShardRebuilds implements AutoCloseable {
 
     ShardRebuilds(NodeRuntime runtime, OpenShards open, AssignedShards assigned, StateCounters counters) {
         this.threads = runtime.pool("braid-rebuild", Integer.MAX_VALUE, 1, new SynchronousQueue<>());
+        this.runtime = runtime;
         this.open = open;
         this.assigned = assigned;
         this.counters = counters;
@@ -39,8 +48,13 @@ final class ShardRebuilds implements AutoCloseable {
         if (threads.isShutdown()) {
             return;
         }
+        long nowMs = runtime.steadyMs();
+        nextAfterDefectMs.values().removeIf(dueMs -> dueMs <= nowMs);
         for (ShardHost host : open.all()) {
-            if (host.awaitsRebuild() && assigned.suspend(host)) {
+            if (host.awaitsRebuild() && !nextAfterDefectMs.containsKey(host.shardId()) && assigned.suspend(host)) {
+                if (host.isDefective()) {
+                    nextAfterDefectMs.put(host.shardId(), nowMs + DEFECT_INTERVAL_MS);
+                }
                 if (host.log().stateIsCorrupt()) {
                     counters.rebuilds().increment();
                 }

@@ -6,6 +6,7 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
+import io.braid.log.SharedLog;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.entry.EntryRun;
@@ -45,19 +46,25 @@ public final class ShardReplication {
      *     and must not block
      */
     public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
-        if (!shards.submit(fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, response, nowMs))) {
-            Optional<ShardAssignment> known = assigned.assignment(fetch.shardId());
-            response.accept(new FetchResult(
-                    fetch.shardId(),
-                    Errors.NOT_LEADER_OR_FOLLOWER,
-                    known.map(ShardAssignment::leader).orElse(ShardImage.NO_LEADER),
-                    known.map(ShardAssignment::leaderEpoch).orElse(-1),
-                    0,
-                    0,
-                    0,
-                    Optional.empty(),
-                    EntryRun.empty(fetch.fetchLsn())));
+        Runnable unavailable = () -> response.accept(notLeader(fetch));
+        if (!shards.submit(
+                fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, response, nowMs), unavailable)) {
+            unavailable.run();
         }
+    }
+
+    private FetchResult notLeader(ReplicaFetch fetch) {
+        Optional<ShardAssignment> known = assigned.assignment(fetch.shardId());
+        return new FetchResult(
+                fetch.shardId(),
+                Errors.NOT_LEADER_OR_FOLLOWER,
+                known.map(ShardAssignment::leader).orElse(ShardImage.NO_LEADER),
+                known.map(ShardAssignment::leaderEpoch).orElse(-1),
+                0,
+                0,
+                0,
+                Optional.empty(),
+                EntryRun.empty(fetch.fetchLsn()));
     }
 
     /**
@@ -66,7 +73,7 @@ public final class ShardReplication {
      * @return false if the shard's queue is full or the shard is not on this broker
      */
     public boolean acknowledge(ReplicaFetch fetch) {
-        return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs));
+        return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs), () -> {});
     }
 
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
@@ -76,20 +83,15 @@ public final class ShardReplication {
 
     /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */
     public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
-        CompletableFuture<Optional<ReplicaLog>> log = new CompletableFuture<>();
-        if (!shards.submit(
-                shardId, (host, nowMs) -> log.complete(host.following().describeLog()))) {
-            log.complete(Optional.empty());
-        }
-        return log;
+        return shards.query(shardId, (host, nowMs) -> host.following().describeLog(), Optional.empty());
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */
     public void position(int shardId, Consumer<FollowerPosition> position) {
-        if (!shards.submit(
-                shardId, (host, nowMs) -> position.accept(host.following().position()))) {
-            position.accept(FollowerPosition.failed(shardId, Errors.NOT_LEADER_OR_FOLLOWER));
-        }
+        shards.submit(
+                shardId,
+                (host, nowMs) -> position.accept(host.following().position()),
+                () -> position.accept(FollowerPosition.failed(shardId, Errors.NOT_LEADER_OR_FOLLOWER)));
     }
 
     /**
@@ -100,7 +102,7 @@ public final class ShardReplication {
      *     thread
      */
     public void apply(FetchResult response, Consumer<FollowerPosition> position) {
-        if (!shards.submit(response.shardId(), (host, nowMs) -> host.following().apply(response, position, nowMs))) {
+        if (!shards.submit(response.shardId(), (host, nowMs) -> host.apply(response, position, nowMs))) {
             response.entries().release();
             position.accept(FollowerPosition.failed(response.shardId(), Errors.NOT_LEADER_OR_FOLLOWER));
         }
@@ -112,6 +114,25 @@ public final class ShardReplication {
         if (host == null || !host.thread().writeHere(nowMs -> host.tryApplyInline(response, position, nowMs))) {
             apply(response, position);
         }
+    }
+
+    /**
+     * Passes the log to the source of a copy, on the shard thread. The metadata may name a leader that is offline, or that
+     * refuses to lead because it has lost entries. A follower must not replace its own log with that one.
+     *
+     * @param unavailable runs instead if this broker does not lead the shard
+     */
+    public void withLeadersLog(int shardId, Consumer<SharedLog> source, Runnable unavailable) {
+        shards.submit(
+                shardId,
+                (host, nowMs) -> {
+                    if (host.leaderEpoch() < 0) {
+                        unavailable.run();
+                    } else {
+                        source.accept(host.log());
+                    }
+                },
+                unavailable);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ final class ShardThread implements Runnable {
 
     /**
      * Like {@link #runHere} for a write to the page cache. The kernel can delay such a write, so a slow one suspends
-     * inline writes. If the write throws, the shard thread dies, because the state of its shard is unknown.
+     * inline writes. If the write throws past its host, the shard thread dies, because the state of its shard is unknown.
      *
      * @param write receives the time, and returns false if it did nothing
      * @return false if the write must be submitted
@@ -244,13 +245,20 @@ final class ShardThread implements Runnable {
         return inbox.size();
     }
 
+    /** Verifies that the caller owns the shards. They have no owner before the start and after the stop. */
+    void checkOwner() {
+        Invariants.check(ownership.isHeldByCurrentThread() || !thread.isAlive(), "one thread at a time runs a shard");
+    }
+
     /** Adds a shard. Shard thread. */
     void add(ShardHost host) {
+        checkOwner();
         hosts.add(host);
     }
 
     /** Removes a shard. Shard thread. */
     void remove(ShardHost host) {
+        checkOwner();
         hosts.remove(host);
     }
 
@@ -261,6 +269,7 @@ final class ShardThread implements Runnable {
 
     /** Marks a host as having work to finish before this poll ends. Shard thread. */
     void markDirty(ShardHost host) {
+        checkOwner();
         dirty.add(host);
     }
 
@@ -314,12 +323,12 @@ final class ShardThread implements Runnable {
         }
     }
 
-    /** Runs a message now, and logs its failure. Shard thread. */
+    /** Runs a message now. A message for a shard must use {@link ShardHost#run}, which handles its exceptions. */
     void run(ShardMessage message, long nowMs) {
         try {
             message.run(nowMs);
         } catch (RuntimeException e) {
-            // Each host handles its own failures, so this one cannot be attributed to a shard.
+            // The message belongs to no open shard, so no log depends on its result.
             LOG.error("event=shard_message_failed", e);
         }
     }

@@ -171,7 +171,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public void onMovedAway(Uuid topicId, Location home) {
         ShardHost host = open.find(home.shardId());
         if (host != null) {
-            host.thread().submitBlocking(nowMs -> host.reads().onMovedAway(topicId, home.storedAs()));
+            host.submit(nowMs -> host.reads().onMovedAway(topicId, home.storedAs()));
         }
     }
 
@@ -225,8 +225,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public CompletableFuture<Optional<KeySnapshot>> keySnapshot(int shardId, boolean forMaintenance) {
         CompletableFuture<Optional<KeySnapshot>> response = new CompletableFuture<>();
         ShardHost host = open.find(shardId);
-        Runnable take = () -> response.complete(
-                host.offline() ? Optional.empty() : Optional.of(host.reads().keys(forMaintenance)));
+        Runnable take = () -> {
+            if (!host.offline()) {
+                host.run(
+                        (same, nowMs) ->
+                                response.complete(Optional.of(host.reads().keys(forMaintenance))),
+                        0);
+            }
+            response.complete(Optional.empty());
+        };
         if (host == null || !(host.thread().runHere(take) || host.thread().submit(nowMs -> take.run()))) {
             response.complete(Optional.empty());
         }
@@ -237,7 +244,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public void onCompacted(int shardId, CompactionResult result) {
         ShardHost host = open.find(shardId);
         if (host != null) {
-            host.thread().submitBlocking(nowMs -> host.log().onCompacted(result));
+            host.submit(nowMs -> host.log().onCompacted(result));
         }
     }
 
@@ -248,21 +255,21 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public CompletableFuture<long[]> ends(int shardId, List<Uuid> topics) {
         CompletableFuture<long[]> response = new CompletableFuture<>();
-        boolean requested = open.submit(
+        Runnable unavailable = () -> response.complete(new long[0]);
+        OpenShards.HostAction respond = (host, nowMs) -> response.complete(topics.stream()
+                .mapToLong(topic -> ClosedTopics.ends(host.log().partitions(), topic))
+                .toArray());
+        open.submit(
                 shardId,
                 (host, nowMs) -> host.afterLoading(
                         rows -> topics.forEach(rows::addUntilRecords),
-                        laterMs -> response.complete(
-                                host.offline()
-                                        ? new long[0]
-                                        : topics.stream()
-                                                .mapToLong(topic -> ClosedTopics.ends(
-                                                        host.log().partitions(), topic))
-                                                .toArray()),
-                        nowMs));
-        if (!requested) {
-            response.complete(new long[0]);
-        }
+                        laterMs -> {
+                            if (host.offline() || !host.run(respond, laterMs)) {
+                                unavailable.run();
+                            }
+                        },
+                        nowMs),
+                unavailable);
         return response;
     }
 
@@ -277,12 +284,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public CompletableFuture<Integer> closeEmpty(
             int shardId, Uuid topic, DeletionOwner decider, LongPredicate due, Supplier<ClusterImage> image) {
-        CompletableFuture<Integer> response = new CompletableFuture<>();
-        if (!open.submit(
-                shardId, (host, nowMs) -> response.complete(host.closed().close(topic, decider, due, image, nowMs)))) {
-            response.complete(-1);
-        }
-        return response;
+        return open.query(shardId, (host, nowMs) -> host.closed().close(topic, decider, due, image, nowMs), -1);
     }
 
     /** Undoes a {@link #closeEmpty} by the same owner. Returns false if the shard's queue is full. Any thread. */
@@ -298,14 +300,13 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public CompletableFuture<Boolean> sweepClosed(ClusterImage image) {
         List<CompletableFuture<Boolean>> left = new ArrayList<>();
         for (int id : ids()) {
-            CompletableFuture<Boolean> one = new CompletableFuture<>();
-            left.add(one);
-            if (!open.submit(id, (host, nowMs) -> {
-                host.closed().sweep(image, nowMs);
-                one.complete(!host.closed().isEmpty());
-            })) {
-                one.complete(true);
-            }
+            left.add(open.query(
+                    id,
+                    (host, nowMs) -> {
+                        host.closed().sweep(image, nowMs);
+                        return !host.closed().isEmpty();
+                    },
+                    true));
         }
         return CompletableFuture.allOf(left.toArray(CompletableFuture[]::new))
                 .thenApply(done -> left.stream().anyMatch(CompletableFuture::join));
@@ -384,7 +385,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         ShardHost host = open.find(shardId);
         if (host == null) {
             reject(task, Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if (host.thread().enqueue(nowMs -> append.run(host, nowMs))) {
+        } else if (host.thread().enqueue(nowMs -> host.append(task, append, nowMs))) {
             return host.thread();
         } else {
             host.appends().onAppendDropped();
@@ -456,7 +457,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         boolean submitted = host != null
                 && host.thread().submit(nowMs -> {
                     try {
-                        look.run(host.reads(), host.reads());
+                        host.read(look);
                     } finally {
                         onDone.run();
                     }
@@ -487,7 +488,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         boolean submitted = host != null
                 && submit.test(host.thread(), nowMs -> {
                     try {
-                        look.apply(last ? items : items.subList(0, READ_SLICE)).run(host.reads(), host.reads());
+                        host.read(look.apply(last ? items : items.subList(0, READ_SLICE)));
                     } finally {
                         if (last) {
                             onDone.run();
@@ -518,7 +519,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     @Override
     public void readInline(int shardId, ShardRead look, Runnable onDone) {
         ShardHost host = open.find(shardId);
-        if (host != null && host.thread().runHere(() -> look.run(host.reads(), host.reads()))) {
+        if (host != null && host.thread().runHere(() -> host.read(look))) {
             onDone.run();
         } else {
             read(shardId, look, onDone);
@@ -527,11 +528,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Moves a partition's log start offset; -1 means the high watermark. Any thread. */
     public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartCallback response) {
-        boolean submitted = open.submit(shardId, (host, nowMs) -> host.deletions()
-                .moveLogStart(topicId, partition, newLogStart, nowMs, response));
-        if (!submitted) {
-            response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1);
-        }
+        open.submit(
+                shardId,
+                (host, nowMs) -> host.deletions().moveLogStart(topicId, partition, newLogStart, nowMs, response),
+                () -> response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1));
     }
 
     /** Reads the shard's log on its thread. Returns false if the shard is not on this broker. Any thread. */
@@ -553,7 +553,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public boolean runHere(int shardId, LongConsumer task) {
         ShardHost host = open.find(shardId);
-        return host != null && host.thread().writeHere(nowMs -> host.runHere(task::accept, MAX_INLINE_BYTES, nowMs));
+        OpenShards.HostAction action = (same, nowMs) -> task.accept(nowMs);
+        return host != null
+                && host.thread()
+                        .writeHere(nowMs -> host.runHere(atMs -> host.run(action, atMs), MAX_INLINE_BYTES, nowMs));
     }
 
     /**
@@ -561,7 +564,12 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * Blocks while the queue is full, and must not be called on another shard thread.
      */
     public void runBlocking(int shardId, LongConsumer task) {
-        open.threadOf(shardId).submitBlocking(task::accept);
+        ShardHost host = open.find(shardId);
+        if (host == null) {
+            open.threadOf(shardId).submitBlocking(task::accept);
+        } else {
+            host.submit(task);
+        }
     }
 
     /**
@@ -571,11 +579,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public CompletableFuture<List<ShardStatus>> statuses() {
         List<CompletableFuture<Optional<ShardStatus>>> requested = new ArrayList<>();
         for (int id : ids()) {
-            CompletableFuture<Optional<ShardStatus>> one = new CompletableFuture<>();
-            if (!open.submit(id, (host, nowMs) -> one.complete(Optional.of(host.status())))) {
-                one.complete(Optional.empty());
-            }
-            requested.add(one);
+            requested.add(open.query(id, (host, nowMs) -> Optional.of(host.status()), Optional.empty()));
         }
         return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
@@ -620,12 +624,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         }
         for (ShardHost host : all) {
             host.thread().submitControl(nowMs -> {
-                try {
-                    total.accumulateAndGet(value.applyAsLong(host.log()), fold);
-                } finally {
-                    if (left.decrementAndGet() == 0) {
-                        done.accept(total.get());
-                    }
+                host.run((same, atMs) -> total.accumulateAndGet(value.applyAsLong(host.log()), fold), nowMs);
+                if (left.decrementAndGet() == 0) {
+                    done.accept(total.get());
                 }
             });
         }

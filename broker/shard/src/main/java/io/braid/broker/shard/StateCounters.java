@@ -10,15 +10,17 @@ import java.util.concurrent.atomic.LongAdder;
  * @param rejectedForFlush the batches that were rejected after waiting too long for a flush
  * @param deferredFetches the leaders' responses whose entries a follower dropped to wait for a flush
  * @param rebuilds the times that a shard was reopened because its state was corrupt
+ * @param defects the times that an unexpected exception took a shard offline
  */
 public record StateCounters(
         LongAdder parkedForLoad,
         LongAdder parkedForFlush,
         LongAdder rejectedForFlush,
         LongAdder deferredFetches,
-        LongAdder rebuilds) {
+        LongAdder rebuilds,
+        LongAdder defects) {
 
     public StateCounters() {
-        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
+        this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 }

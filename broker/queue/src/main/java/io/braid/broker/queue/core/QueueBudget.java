@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.queue.store.ReplayedRows;
 import io.braid.broker.queue.store.Row;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.network.SharedBudget;
 import java.util.Map;
 import java.util.UUID;
@@ -58,7 +59,7 @@ public final class QueueBudget {
 
         void add(Owner owner, long more) {
             if (more != 0) {
-                total.addAndGet(more);
+                Invariants.expect(total.addAndGet(more) >= 0, "queues release only memory that they have charged");
                 byOwner.merge(owner, more, (a, b) -> a + b == 0 ? null : a + b);
             }
         }

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.log.table.PartitionTable;
+import io.braid.protocol.invariant.Invariants;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,6 +84,8 @@ final class CommitState {
 
     /** Records an appended batch that moved a partition's log end offset. */
     void onBatch(long lsn, int row, long startOffset, long endOffset, int bytes) {
+        Invariants.checkOrder(commitLsn, lsn, "a new batch is not committed yet");
+        Invariants.checkOrder(startOffset, endOffset, "a batch does not lower its partition's end offset");
         tail.add(lsn, row, startOffset, endOffset, bytes);
     }
 
@@ -126,6 +129,7 @@ final class CommitState {
         if (lsn <= commitLsn) {
             return false;
         }
+        Invariants.checkOrder(lsn, store.nextLsn(), "the commit LSN is within the log");
         boolean knownBefore = known();
         commitLsn = lsn;
         if (!knownBefore && known()) {
@@ -149,6 +153,7 @@ final class CommitState {
 
     /** Truncates the log at {@code lsn}, which may renumber the partition rows. */
     void truncate(long lsn, long nowMs) throws IOException {
+        Invariants.checkOrder(commitLsn, lsn, "committed entries are not truncated");
         List<UncommittedTail.Entry> rest = tail.below(lsn, store.partitions());
         List<Deletion> kept = new ArrayList<>();
         for (Deletion deletion : deletions) {

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.controller.Command;
+import io.braid.protocol.invariant.Invariants;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -71,6 +72,7 @@ final class InSyncSet {
     }
 
     void onProposed(Command.AlterShard command) {
+        Invariants.check(mayPropose() && command.version() == version, "one ISR change is proposed at a time");
         inFlight = command;
         command.inSync().forEach(member -> proposed.add(member.brokerId()));
         union = toArray();

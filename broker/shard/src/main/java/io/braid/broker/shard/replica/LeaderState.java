@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.controller.Command;
+import io.braid.protocol.invariant.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +66,7 @@ final class LeaderState {
      * its earlier acknowledgments no longer count.
      */
     void assign(ShardAssignment newer, long nowMs) {
+        Invariants.check(newer.leaderEpoch() == leaderEpoch(), "a leader's state belongs to one epoch");
         assignment = newer;
         if (newer.version() > inSync.version()) {
             for (int member : inSync.union()) {

@@ -2,6 +2,7 @@ package io.braid.broker.shard.replica;
 
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.Principal;
+import io.braid.protocol.invariant.Invariants;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,7 +116,8 @@ public final class OpenTransactionLimit {
 
         private void recount(long count) {
             if (count != counted) {
-                open.addAndGet(count - counted);
+                Invariants.expect(
+                        open.addAndGet(count - counted) >= 0, "the number of open transactions is not negative");
                 counted = count;
             }
         }

@@ -10,6 +10,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
+import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,6 +82,12 @@ public final class ShardReplica {
     public void assign(ShardAssignment newer, long nowMs) throws IOException {
         if (assignment != null && newer.version() < assignment.version()) {
             return;
+        }
+        if (assignment != null) {
+            Invariants.checkOrder(assignment.leaderEpoch(), newer.leaderEpoch(), "leader epochs do not decrease");
+            Invariants.check(
+                    leader == null || newer.leader() == config.brokerId() || newer.leaderEpoch() > leader.leaderEpoch(),
+                    "an epoch has one leader");
         }
         boolean held = assignment != null && assignment.replicated();
         assignment = newer;
@@ -769,6 +776,7 @@ public final class ShardReplica {
 
     /** Appends the staged entries, which assigns their LSNs. */
     private void appendEntries(long nowMs) throws IOException {
+        Invariants.check(leader != null, "only a leader creates entries");
         try {
             store.append(staging.entries(), nowMs);
         } finally {

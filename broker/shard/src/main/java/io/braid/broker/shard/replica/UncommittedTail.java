@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.log.table.PartitionTable;
+import io.braid.protocol.invariant.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -36,6 +37,9 @@ final class UncommittedTail {
 
     /** Records an entry that moved the partition's log end offset from {@code startOffset} to {@code endOffset}. */
     void add(long lsn, int row, long startOffset, long endOffset, int bytes) {
+        if (!isEmpty()) {
+            Invariants.checkOrder(entries.getLong(entries.size() - WIDTH), lsn, "batches are tracked in LSN order");
+        }
         if (highWatermarks.get(row) == NONE) {
             highWatermarks.put(row, startOffset);
         }
@@ -55,7 +59,10 @@ final class UncommittedTail {
             if (row == NO_ROW) {
                 continue;
             }
-            if (endOffset >= logEnd.of(row)) {
+            long logEndOffset = logEnd.of(row);
+            Invariants.checkOrder(endOffset, logEndOffset, "the high watermark is within the log");
+            assert highWatermarks.get(row) <= endOffset : "the high watermark of row " + row + " decreases";
+            if (endOffset == logEndOffset) {
                 highWatermarks.remove(row);
             } else {
                 highWatermarks.put(row, endOffset);
@@ -128,6 +135,7 @@ final class UncommittedTail {
         clear();
         for (Entry e : kept) {
             int row = partitions.find(e.idMsb(), e.idLsb(), e.partition());
+            Invariants.check(row >= 0, "a truncation keeps the partitions of the remaining batches");
             add(e.lsn(), row, e.startOffset(), e.endOffset(), e.bytes());
         }
     }
