@@ -24,6 +24,14 @@ public record Outcome(
         Map<String, Long> tally,
         Map<Integer, String> actions)
         implements Serializable {
+    /** Returns the sum of the counts whose descriptions have a prefix. */
+    public long total(String prefix) {
+        return tally.entrySet().stream()
+                .filter(count -> count.getKey().startsWith(prefix))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
     /** Returns a one-line summary. For a violation, adds the replay command. */
     public String describe() {
         String run = String.format(

@@ -7,7 +7,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.objectweb.asm.Type;
@@ -18,6 +20,14 @@ import org.objectweb.asm.Type;
  */
 public final class Probes {
     private static final List<Site> SITES = new CopyOnWriteArrayList<>();
+    private static final Map<String, List<String>> PATHS = new HashMap<>();
+    private static final ClassValue<Map<String, Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected Map<String, Field> computeValue(Class<?> type) {
+            return new HashMap<>();
+        }
+    };
+
     private static boolean proceeding;
 
     private record Site(String owner, Method method, List<Probe> probes) {}
@@ -131,14 +141,17 @@ public final class Probes {
     /** Reads private state along a path of field names, such as {@code broker.shards}. Returns null if any field is null. */
     public static <T> T read(Object from, String path, Class<T> type) {
         Object value = from;
-        for (String name : path.split("\\.", -1)) {
+        for (String name : PATHS.computeIfAbsent(path, unused -> List.of(path.split("\\.", -1)))) {
             if (value == null) {
                 break;
             }
             try {
-                Field field = field(value.getClass(), name);
-                field.setAccessible(true);
-                value = field.get(value);
+                Class<?> owner = value.getClass();
+                Map<String, Field> fields = FIELDS.get(owner);
+                if (!fields.containsKey(name)) {
+                    fields.put(name, field(owner, name));
+                }
+                value = fields.get(name).get(value);
             } catch (ReflectiveOperationException e) {
                 throw new LinkageError("cannot read " + path + " of " + from.getClass(), e);
             }
@@ -148,7 +161,9 @@ public final class Probes {
 
     private static Field field(Class<?> type, String name) throws NoSuchFieldException {
         try {
-            return type.getDeclaredField(name);
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
         } catch (NoSuchFieldException e) {
             if (type.getSuperclass() == null) {
                 throw e;

@@ -39,6 +39,7 @@ public final class ArchiveWorkload implements Workload {
     private final Accidents accidents;
     private final TrimmedTopic trimmed;
     private final BackupOperator operator;
+    private final RewoundTopic rewound;
     private final List<String> orphans = new ArrayList<>();
     private SimProcess producer;
 
@@ -61,6 +62,7 @@ public final class ArchiveWorkload implements Workload {
         accidents = new Accidents(world, bucket, archives, points);
         trimmed = new TrimmedTopic(cluster);
         operator = new BackupOperator(cluster, bucket, points, this::topics);
+        rewound = new RewoundTopic(cluster, operator);
         // An idle leader sweeps only every few hours. The final wait for orphans skips that time.
         ArchiveOracle.probe(
                 cluster,
@@ -113,7 +115,8 @@ public final class ArchiveWorkload implements Workload {
                 new Action("create a backup", 10, operator::create),
                 new Action("verify a backup", 8, operator::verify),
                 new Action("hold a backup", 8, operator::hold),
-                new Action("restore topics", 10, operator::restore));
+                new Action("restore topics", 10, operator::restore),
+                new Action("restore a topic in place", 8, rewound::rewind));
     }
 
     private void changeLocalRetention(SeededRandom choices) throws InterruptedException {
@@ -141,6 +144,7 @@ public final class ArchiveWorkload implements Workload {
         orphans.addAll(archives.orphans());
         accidents.awaitRepairs();
         operator.verifyRestores(random);
+        rewound.verify();
         awaitArchived();
         new CopyReader(cluster, cluster.ledger, "")
                 .require(cluster.ledger.writes().stream()

@@ -35,6 +35,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Creates, holds and verifies restore points, and restores topics from them into the running cluster. */
 final class BackupOperator {
+    /** The prefix of the topics that {@link RewoundTopic} restores and checks. */
+    static final String IN_PLACE = "archive.rewound-";
+
     private final Cluster cluster;
     private final World world;
     private final Bucket bucket;
@@ -155,6 +158,9 @@ final class BackupOperator {
                     .toList();
         });
         for (Restore restore : cluster.image().restores().all()) {
+            if (restore.spec().target().startsWith(IN_PLACE)) {
+                continue;
+            }
             String prefix =
                     restore.spec().target().substring(0, restore.spec().target().indexOf('.') + 1);
             Uuid occupant = occupants.get(restore.spec().target());

@@ -53,7 +53,7 @@ final class TrimmedTopic {
         int partition = random.below(history.partitions);
         long end = history.stored(partition).size();
         long offset = random.between(end / 2, end);
-        history.allowDeletion(write -> write.partition == partition && write.offset() < offset);
+        history.allowLogStart(partition, offset);
         cluster.changes().deleteRecords(new TopicPartition(history.name, partition), offset);
     }
 }

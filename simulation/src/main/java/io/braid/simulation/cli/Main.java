@@ -5,19 +5,28 @@ import io.braid.simulation.log.LogSimulation;
 import io.braid.simulation.run.Bugs;
 import io.braid.simulation.run.Feature;
 import io.braid.simulation.run.Plan;
+import io.braid.simulation.run.Scenarios;
 import io.braid.simulation.run.Shrinker;
 import io.braid.simulation.run.Simulator;
 import io.braid.simulation.scale.ScaleCommand;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,6 +42,7 @@ import picocli.CommandLine.Spec;
                 "Runs real nodes and clients under simulated faults, deterministically, and checks all invariants.",
         subcommands = ScaleCommand.class)
 public final class Main implements Callable<Integer> {
+    private static final String MIXED = "mixed";
     private static final int SHOWN = 10;
     private static final int PROGRESS_RUNS = 25;
 
@@ -48,6 +58,16 @@ public final class Main implements Callable<Integer> {
             paramLabel = "FROM-TO",
             description = "Runs this range of seeds instead, on all processors.")
     private String seeds;
+
+    @Option(
+            names = "--campaign",
+            paramLabel = "FILE",
+            description =
+                    "Runs new seeds on all processors, and adds their results to this file. Resumes an existing file.")
+    private Path campaignFile;
+
+    @Option(names = "--scenario", paramLabel = "NAME", description = "Runs a scenario; 'list' prints the names.")
+    private String scenario;
 
     @Option(
             names = "--steps",
@@ -70,9 +90,9 @@ public final class Main implements Callable<Integer> {
             names = "--features",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "all",
+            defaultValue = MIXED,
             description =
-                    "Runs only these features, 'none', or 'some' that the seed selects; 'list' prints their names (default: ${DEFAULT-VALUE}).")
+                    "Runs these features, 'all' or 'none'. The seed selects a third for 'some', and a few for 'mixed'. 'list' prints the names (default: ${DEFAULT-VALUE}).")
     private List<String> featureNames;
 
     @Option(names = "--trace", description = "Prints a trace of events. Applies only to a single seed.")
@@ -124,16 +144,30 @@ public final class Main implements Callable<Integer> {
             Arrays.stream(Feature.values()).forEach(each -> print(each.option()));
             return 0;
         }
+        if ("list".equals(scenario)) {
+            Scenarios.ALL.forEach(each -> print(each.name()));
+            return 0;
+        }
         plan(seed); // Rejects unknown names.
-        if (log && (!bug.equals("none") || only != null || !featureNames.equals(List.of("all")))) {
+        if (scenario != null
+                && Stream.of("--seed", "--seeds", "--campaign", "--steps", "--features", "--only", "--log")
+                        .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(),
+                    "a scenario states its entire run; combine --scenario only with --bug and --trace");
+        }
+        if (log && (!bug.equals("none") || only != null || !Set.of(MIXED, "all").containsAll(featureNames))) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "--bug, --features and --only apply only to clusters; remove them or --log");
         }
-        return seeds == null ? one() : many();
+        return seeds == null && campaignFile == null ? one() : many();
     }
 
     private Plan plan(long runSeed) {
         try {
+            if (scenario != null) {
+                return Plan.of(Scenarios.named(scenario), bug);
+            }
             return Plan.of(runSeed, String.join(",", featureNames), bug)
                     .withSteps(steps == null ? Plan.DEFAULT_STEPS : steps)
                     .withOnly(only);
@@ -165,13 +199,15 @@ public final class Main implements Callable<Integer> {
     }
 
     private int many() {
-        if (!seeds.matches("\\d{1,18}(-\\d{1,18})?")) {
+        if (seeds != null && !seeds.matches("\\d{1,18}(-\\d{1,18})?")) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "invalid --seeds '" + seeds + "'; use FROM-TO");
         }
-        String[] ends = seeds.split("-", 2);
-        AtomicLong next = new AtomicLong(Long.parseLong(ends[0]));
-        long last = Long.parseLong(ends[ends.length - 1]);
+        long[] ends = seeds == null
+                ? new long[0]
+                : Stream.of(seeds.split("-", 2)).mapToLong(Long::parseLong).toArray();
+        Campaign campaign = campaign(LongStream.of(ends).findFirst());
+        long last = seeds == null ? Long.MAX_VALUE : ends[ends.length - 1];
         long started = System.nanoTime();
         long limitNs = minutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toNanos(minutes);
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
@@ -179,11 +215,8 @@ public final class Main implements Callable<Integer> {
                 .forEach(processor -> {
                     try (Simulator simulator = new Simulator()) {
                         for (long each;
-                                System.nanoTime() - started < limitNs && (each = next.getAndIncrement()) <= last; ) {
-                            Outcome outcome = run(simulator, each, null);
-                            if (report(outcome)) {
-                                shrink(simulator, outcome);
-                            }
+                                System.nanoTime() - started < limitNs && (each = campaign.nextSeed()) <= last; ) {
+                            runSeed(simulator, each, campaign);
                         }
                     }
                 });
@@ -196,7 +229,43 @@ public final class Main implements Callable<Integer> {
                 simulatedMs / 3_600_000.0,
                 (System.nanoTime() - started) / 1e9));
         tally.forEach((description, times) -> print(String.format(Locale.ROOT, "  %-32s %d", description, times)));
-        return failures == 0 ? 0 : 1;
+        campaign.report().forEach(this::print);
+        return campaign.hasFailures() ? 1 : 0;
+    }
+
+    private Campaign campaign(OptionalLong firstSeed) {
+        if (campaignFile == null) {
+            return Campaign.inMemory(firstSeed.orElseThrow());
+        }
+        String options = (log ? "--log" : "--features " + String.join(",", featureNames))
+                + (steps == null ? "" : " --steps " + steps)
+                + (bug.equals("none") ? "" : " --bug " + bug);
+        try {
+            return Campaign.open(campaignFile, options, firstSeed);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+        } catch (IOException e) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "cannot use --campaign " + campaignFile + ": " + e, e);
+        }
+    }
+
+    private void runSeed(Simulator simulator, long runSeed, Campaign campaign) {
+        Duration before = cpuTime(simulator);
+        Outcome outcome = run(simulator, runSeed, null);
+        // Ctrl-C also reaches the simulation's JVM, and must not count as a failure of its seed.
+        if (outcome.violation() != null && outcome.steps() == 0) {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2));
+        }
+        campaign.add(Campaign.Result.of(outcome, cpuTime(simulator).minus(before)));
+        if (report(outcome) && campaignFile == null) {
+            shrink(simulator, outcome);
+        }
+    }
+
+    /** The log's simulation runs on the calling thread. */
+    private static Duration cpuTime(Simulator simulator) {
+        return simulator.cpuTime().plusNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
     }
 
     /** Counts an outcome, and returns whether it is the first failure. */
@@ -217,7 +286,7 @@ public final class Main implements Callable<Integer> {
     }
 
     private void shrink(Simulator simulator, Outcome failure) {
-        if (!log && shrinkRuns > 0) {
+        if (!log && scenario == null && shrinkRuns > 0) {
             print("shortening seed " + failure.seed() + " in up to " + shrinkRuns + " runs");
             Outcome shortest = Shrinker.shrink(simulator::run, plan(failure.seed()), failure, shrinkRuns);
             print("shortest reproduction of " + shortest.describe());

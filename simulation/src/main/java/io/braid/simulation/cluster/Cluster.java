@@ -34,7 +34,10 @@ public final class Cluster {
     /** The machines that a fault currently affects or has reserved. */
     public final List<Machine> struck = new ArrayList<>();
 
-    /** The settings of every node. In a value, {@code {ip}} stands for the node's address. */
+    /** Decides which faults may destroy data. The default permits none. */
+    public Copies copies = (machine, loss) -> false;
+
+    /** The settings of every node. In a value, {@code {ip}} and {@code {host}} stand for the node's address and name. */
     public final Map<String, String> settings = new TreeMap<>();
     /** Opens a node's connection to the object store, if the settings name one. */
     public Function<Machine, ObjectStore> stores = machine -> {
@@ -69,16 +72,20 @@ public final class Cluster {
         set("shard.threads=" + random.between(1, 2) + " num.network.threads=" + random.between(1, 2));
         set("metadata.topics.cache.bytes=16384 metadata.topics.flush.count="
                 + world.random("topic files").pick(List.of(1, 1, 2, 5, 100_000)));
+        boolean named = world.random("host names").oneIn(2);
+        if (named) {
+            set("advertised.inter.broker.listener={host}:9095");
+        }
         set("controller.quorum.voters="
                 + machines.stream()
                         .limit(VOTERS)
-                        .map(voter -> voter.id + "@" + voter.host.ip() + ":9093:9094")
+                        .map(voter -> voter.id + "@" + (named ? voter.host.name() : voter.host.ip()) + ":9093:9094")
                         .collect(Collectors.joining(",")));
     }
 
     /** Adds settings, given as {@code key=value} and separated by white space. */
     public void set(String pairs) {
-        for (String pair : pairs.strip().split("\\s+", -1)) {
+        for (String pair : pairs.isBlank() ? new String[0] : pairs.strip().split("\\s+", -1)) {
             settings.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
     }
@@ -87,6 +94,7 @@ public final class Cluster {
     public void start() throws Exception {
         machines.forEach(Machine::start);
         awaitServing();
+        image = machine(1).image();
         admin = Admin.create(clientSettings("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000));
     }
 

@@ -19,7 +19,9 @@ import io.braid.simulation.net.Host;
 import java.nio.file.FileSystem;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A host with a clock and a disk, which runs a shipped node and restarts it after a fatal error, like a service manager. */
 public final class Machine {
@@ -30,8 +32,11 @@ public final class Machine {
     public final SimClock clock;
     public final SimDisk disk;
 
-    /** Whether a fault has ever corrupted flushed data. */
-    public boolean corrupted;
+    /** The shards whose flushed data a fault has corrupted, here or on the source of their copy. */
+    public final Set<Integer> corruptShards = new TreeSet<>();
+
+    /** Runs when the disk kills the process in the middle of a change. */
+    public Runnable onKilledDuringChange = () -> {};
 
     /** Whether a fault has ever corrupted or deleted a file of a key index, which loses no data. */
     public boolean keyIndexCorrupted;
@@ -39,6 +44,7 @@ public final class Machine {
     private final Cluster cluster;
     private final World world;
     private SimProcess process;
+    private long startedMs;
     private BraidNode node;
     private BraidNode stoppingNode;
     private SimMemory memory = new SimMemory();
@@ -50,7 +56,10 @@ public final class Machine {
         host = world.network.newHost();
         clock = new SimClock(world.timeline, random.below(1_000_000_000), random.between(980, 1020) / 1000.0);
         disk = new SimDisk(random, change -> {});
-        disk.onKilled(this::exit);
+        disk.onKilled(() -> {
+            onKilledDuringChange.run();
+            exit();
+        });
     }
 
     /** Starts the node unless it is running, and does not wait for it. */
@@ -59,6 +68,7 @@ public final class Machine {
             return;
         }
         process = world.kernel.newProcess(toString(), clock);
+        startedMs = world.nowMs();
         host.attach(process);
         FileSystem files = disk.mount().getFileSystem();
         process.onKill(() -> {
@@ -103,7 +113,8 @@ public final class Machine {
                 Integer.toString(id),
                 "process.roles",
                 id <= Cluster.VOTERS ? "broker,controller" : "broker"));
-        cluster.settings.forEach((key, value) -> settings.put(key, value.replace("{ip}", host.ip())));
+        cluster.settings.forEach((key, value) ->
+                settings.put(key, value.replace("{ip}", host.ip()).replace("{host}", host.name())));
         return NodeConfig.parse(settings);
     }
 
@@ -131,17 +142,38 @@ public final class Machine {
         world.await(this + " to stop", () -> !stopping.isAlive());
     }
 
-    /** Loses a part of the writes since the last fsync. Peers notice only silence. */
+    /**
+     * Loses a part of the writes since the last fsync. Peers notice only silence. If that could destroy a last copy,
+     * the node is only killed.
+     */
     public void losePower() {
+        if (!cluster.copies.admit(this, Copies.Loss.UNFLUSHED)) {
+            kill();
+            return;
+        }
         host.powerOff();
         kill();
         disk.losePower();
         memory = new SimMemory();
     }
 
+    /** Like {@link #losePower} for a volume that is remounted without a reboot, and keeps a percentage of the writes. */
+    public void loseCache(int percent) {
+        boolean admitted = cluster.copies.admit(this, Copies.Loss.UNFLUSHED);
+        kill();
+        if (admitted) {
+            disk.loseCache(percent);
+        }
+    }
+
     /** Returns the current or last process. */
     public SimProcess process() {
         return process;
+    }
+
+    /** Returns the start time of the current or last process. */
+    public long startedMs() {
+        return startedMs;
     }
 
     public boolean isAlive() {

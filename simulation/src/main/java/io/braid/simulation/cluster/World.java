@@ -9,6 +9,7 @@ import io.braid.simulation.Violation;
 import io.braid.simulation.kernel.Kernel;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Network;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -23,7 +24,11 @@ public final class World {
     /** A classic consumer awaits JoinGroup for its max.poll.interval.ms, even if the coordinator has lost power. */
     public static final int JOIN_TIMEOUT_MS = 60_000;
 
-    private static final long PATIENCE_MS = 150_000;
+    /** The longest wait without a fault. It exceeds {@link #JOIN_TIMEOUT_MS} and the following rebalance. */
+    private static final long QUIET_TIMEOUT_MS = 90_000;
+
+    /** The longest wait within a fault, such as for a node to stop. */
+    private static final long TIMEOUT_MS = 240_000;
 
     public final Timeline timeline = new Timeline();
     public final Tally tally = new Tally();
@@ -32,7 +37,11 @@ public final class World {
     private final Trace trace;
     private final long seed;
     private final Set<String> features;
+    private final List<SimProcess> clients = new ArrayList<>();
     private boolean writing = true;
+    private long faults;
+    private int activeFaults;
+    private long lastFaultMs;
 
     /** @param lines receives the trace; may be null */
     public World(long seed, Set<String> features, Consumer<String> lines) {
@@ -53,10 +62,6 @@ public final class World {
         return features.contains(feature);
     }
 
-    public boolean hasOnly(String feature) {
-        return features.equals(Set.of(feature));
-    }
-
     public Set<String> features() {
         return features;
     }
@@ -72,6 +77,32 @@ public final class World {
     /** Returns the true time since the start, which no machine's clock shows. */
     public long nowMs() {
         return timeline.nowUs() / 1000;
+    }
+
+    /** Counts a fault that ends at once. */
+    public void onFault(String name) {
+        tally.count(Tally.FAULTS + name);
+        faults++;
+        lastFaultMs = nowMs();
+    }
+
+    /** Returns the number of faults that have struck. */
+    public long faults() {
+        return faults;
+    }
+
+    /** Counts a fault, and runs it until its repair. */
+    public void duringFault(String name, SimProcess.Task fault) throws Exception {
+        onFault(name);
+        activeFaults++;
+        fault.run();
+        activeFaults--;
+        lastFaultMs = nowMs();
+    }
+
+    /** Returns the time that has passed since {@code startMs} and since the end of the last fault. */
+    public long quietMsSince(long startMs) {
+        return activeFaults > 0 ? 0 : nowMs() - Math.max(startMs, lastFaultMs);
     }
 
     /** Adds a line to the trace. */
@@ -98,6 +129,7 @@ public final class World {
     /** Starts a client process, which dies when its task returns. A client object must stay in the process that created it. */
     public SimProcess spawn(String name, SimProcess.Task task) {
         SimProcess process = newProcess(name);
+        clients.add(process);
         process.start(name, () -> {
             task.run();
             process.kill();
@@ -105,14 +137,23 @@ public final class World {
         return process;
     }
 
+    public void killClients() {
+        List.copyOf(clients).forEach(SimProcess::kill);
+    }
+
     /** Waits until {@code missing} describes nothing, and reports a liveness violation if that takes too long. */
     public void awaitNone(Callable<List<String>> missing) throws Exception {
-        long deadlineMs = nowMs() + PATIENCE_MS;
+        awaitNone("liveness", QUIET_TIMEOUT_MS, missing);
+    }
+
+    /** Like {@link #awaitNone(Callable)}, for an invariant that limits the wait after the last fault. */
+    public void awaitNone(String invariant, long limitMs, Callable<List<String>> missing) throws Exception {
+        long startMs = nowMs();
         for (List<String> left = missing.call(); !left.isEmpty(); left = missing.call()) {
-            if (nowMs() > deadlineMs) {
+            if (quietMsSince(startMs) > limitMs || nowMs() - startMs > TIMEOUT_MS) {
                 throw new Violation(
-                        "liveness",
-                        "after " + PATIENCE_MS / 1000 + " s, still waiting for "
+                        invariant,
+                        "after " + (nowMs() - startMs) / 1000 + " s, still waiting for "
                                 + String.join("; ", left.subList(0, Math.min(5, left.size()))));
             }
             Thread.sleep(POLL_MS);

@@ -9,7 +9,6 @@ import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.ledger.Reader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +16,13 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
 import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** A consumer of Braid or kafka-clients that reads the shared topics in a group, and commits automatically. */
 final class GroupMember {
+    static final String PREFIX = "member-";
     static final int SESSION_MS = 6_000;
     static final int HEARTBEAT_MS = 1_000;
     private static final String PATTERN = "app\\..*";
@@ -44,16 +43,16 @@ final class GroupMember {
     boolean hasRead;
     private final Cluster cluster;
     private final Settings settings;
-    private final Reader reader;
+    private final GroupProgress progress;
     private final SeededRandom random;
     private final List<String> topics;
     private final boolean classic;
     private final Optional<String> instanceId;
 
-    GroupMember(Cluster cluster, Settings settings, Reader reader, String name, Optional<String> instanceId) {
+    GroupMember(Cluster cluster, Settings settings, GroupProgress progress, String name, Optional<String> instanceId) {
         this.cluster = cluster;
         this.settings = settings;
-        this.reader = reader;
+        this.progress = progress;
         this.instanceId = instanceId;
         random = cluster.world.random(name);
         topics = cluster.ledger.shared().stream().map(topic -> topic.name).toList();
@@ -146,9 +145,7 @@ final class GroupMember {
 
     private void onRecord(String topic, int partition, long offset, String value) {
         if (topics.contains(topic)) {
-            // After a rebalance, a group repeats the records that it had not committed.
-            reader.onSeek(new TopicPartition(topic, partition), offset);
-            reader.onRecord(topic, partition, offset, value);
+            progress.onRecord(topic, partition, offset, value);
             hasRead = true;
         }
     }

@@ -6,7 +6,6 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.ledger.Reader;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.Arrays;
 import java.util.List;
@@ -18,12 +17,16 @@ import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 public final class GroupWorkload implements Workload {
     private static final String GROUP = "readers";
 
+    /** A request timeout on a silent connection, a session timeout, and a margin. */
+    private static final long REBALANCE_MS = 45_000;
+
     private final Cluster cluster;
     private final World world;
     private final GroupOperator operator;
     private final GroupMember.Settings settings;
-    private final Reader reader;
+    private final GroupProgress progress;
     private final GroupMember[] members;
+    private Thread rebalance;
     private int started;
     private int downtimes;
 
@@ -34,13 +37,13 @@ public final class GroupWorkload implements Workload {
         operator = new GroupOperator(cluster, GROUP);
         settings = new GroupMember.Settings(
                 GROUP, random.pick(List.of(GroupMember.Style.values())), random.oneIn(2), random.oneIn(2));
-        reader = new Reader(cluster.ledger, "group " + GROUP, true);
+        progress = new GroupProgress(cluster, GROUP, settings.fromLatest());
         members = new GroupMember[(int) random.between(2, 3)];
         shortenTimeouts(cluster, "consumer");
         cluster.set("group.initial.rebalance.delay.ms=300");
     }
 
-    static void shortenTimeouts(Cluster cluster, String type) {
+    public static void shortenTimeouts(Cluster cluster, String type) {
         for (String prefix : List.of("group." + type, "group." + type + ".min")) {
             cluster.set(prefix + ".session.timeout.ms=" + GroupMember.SESSION_MS);
             cluster.set(prefix + ".heartbeat.interval.ms=" + GroupMember.HEARTBEAT_MS);
@@ -68,7 +71,11 @@ public final class GroupWorkload implements Workload {
 
     private void startMember(int slot) {
         members[slot] = new GroupMember(
-                cluster, settings, reader, "member-" + started++, slot == 1 ? Optional.of("static") : Optional.empty());
+                cluster,
+                settings,
+                progress,
+                GroupMember.PREFIX + started++,
+                slot == 1 ? Optional.of("static") : Optional.empty());
     }
 
     private List<GroupMember> members() {
@@ -117,14 +124,21 @@ public final class GroupWorkload implements Workload {
     }
 
     @Override
+    public void heal() {
+        boolean classic = settings.style() == GroupMember.Style.CLASSIC || settings.style() == GroupMember.Style.MIXED;
+        rebalance = SimProcess.current()
+                .start(
+                        "rebalance",
+                        () -> world.awaitNone(
+                                "a rebalance is bounded",
+                                REBALANCE_MS + (classic ? World.JOIN_TIMEOUT_MS / 2 : 0),
+                                () -> operator.describe() ? List.of() : List.of("a stable group")));
+    }
+
+    @Override
     public void verify() throws Exception {
-        // With the policy "latest", a consumer whose position was deleted skips to the end.
-        world.awaitNone(() -> reader.missing(cluster.ledger.shared().stream()
-                .filter(topic -> !settings.fromLatest()
-                        || cluster.ledger.writes().stream()
-                                .noneMatch(
-                                        write -> write.topic == topic && write.offset() >= 0 && topic.mayDelete(write)))
-                .toList()));
+        rebalance.join();
+        progress.verify();
         world.await("a stable group", operator::describe);
     }
 }

@@ -16,6 +16,7 @@ final class OffsetHistory {
     private final String group;
     private final Map<TopicPartition, Long> acknowledged = new HashMap<>();
     private final Set<TopicPartition> expiring = new HashSet<>();
+    private final Set<List<?>> requested = new HashSet<>();
     private final Set<List<?>> doubtful = new HashSet<>();
 
     OffsetHistory(World world, String group) {
@@ -25,6 +26,7 @@ final class OffsetHistory {
 
     /** Records a commit or, with {@link #NONE}, a deletion. A request that failed may take effect at any later time. */
     void onChange(TopicPartition partition, long offset, boolean succeeded) {
+        requested.add(List.of(partition, offset));
         if (succeeded) {
             acknowledged.put(partition, offset);
             expiring.remove(partition);
@@ -41,7 +43,14 @@ final class OffsetHistory {
     /** Checks a stable offset, and returns whether it may remain. */
     boolean check(TopicPartition partition, long offset) {
         if (partition.topic().startsWith("restored-")) {
-            return true; // A restore with groups commits the offsets of its point to the new topic.
+            // A restore with groups commits the offsets of its point to the new topic.
+            String name = partition.topic().substring(partition.topic().indexOf('.') + 1);
+            world.check(
+                    offset == NONE
+                            || requested.contains(List.of(new TopicPartition(name, partition.partition()), offset)),
+                    "a restore copies a committed offset",
+                    () -> group + " has " + offset + " in " + partition);
+            return true;
         }
         long expected = acknowledged.getOrDefault(partition, NONE);
         if (offset == NONE && expiring.contains(partition)) {

@@ -26,10 +26,14 @@ import org.apache.kafka.common.TopicPartition;
 public final class TransactionWorkload implements Workload {
     private static final List<String> IDS = List.of("transactor-a", "transactor-b");
 
+    /** The time for which a silent connection or a delayed request outlasts its cause. */
+    private static final long REQUEST_TIMEOUT_MS = 30_000;
+
     private final Cluster cluster;
     private final World world;
     private final Map<String, SimProcess> newest = new TreeMap<>();
     private final List<SimProcess> producers = new ArrayList<>();
+    private long interventionMs = Long.MIN_VALUE;
 
     public TransactionWorkload(Cluster cluster) {
         this.cluster = cluster;
@@ -56,18 +60,33 @@ public final class TransactionWorkload implements Workload {
     }
 
     private void produce(String id, SeededRandom random) throws Exception {
+        long startMs = world.nowMs();
+        Transactor transactor = null;
         try {
-            Transactor transactor = new Transactor(cluster, id, random);
+            Transactor created = new Transactor(cluster, id, random);
+            transactor = created;
+            created.onFailure = e -> checkCause(id, startMs, created.mayHaveTimedOut(), e);
             while (world.isWriting()) {
-                transactor.transact(() -> fill(transactor, id, random));
+                created.transact(() -> fill(created, id, random));
                 Thread.sleep(random.oneIn(3) ? 0 : random.below(2_500));
             }
         } catch (KafkaException | IllegalStateException e) {
             world.log("exits: " + e);
+            checkCause(id, startMs, transactor != null && transactor.mayHaveTimedOut(), e);
             world.tally.count("transactional producers ended by " + e.getClass().getSimpleName());
             Thread.sleep(200);
             replace(id, SimProcess.current());
         }
+    }
+
+    /** A producer may fail only after a timeout, a fault or an intervention during its life. */
+    private void checkCause(String id, long startMs, boolean timedOut, RuntimeException failure) {
+        long sinceMs = startMs - REQUEST_TIMEOUT_MS;
+        boolean disturbed = (world.faults() > 0 && world.quietMsSince(sinceMs) < world.nowMs() - sinceMs)
+                || world.has("clock-jumps")
+                || interventionMs >= sinceMs
+                || newest.get(id) != SimProcess.current();
+        world.check(timedOut || disturbed, "a transaction fails only for a cause", failure::toString);
     }
 
     private void fill(Transactor transactor, String id, SeededRandom random) throws InterruptedException {
@@ -84,6 +103,20 @@ public final class TransactionWorkload implements Workload {
                 self.kill();
                 replace(id, self);
             });
+        }
+    }
+
+    /** Each id must be able to commit after the faults, whatever its earlier producers have left. */
+    private void commitOnce(String id) throws Exception {
+        SeededRandom random = world.random(id + "-last");
+        for (boolean committed = false; !committed; ) {
+            try {
+                Transactor transactor = new Transactor(cluster, id, random);
+                committed = transactor.transact(transactor::send, true);
+            } catch (KafkaException e) {
+                world.log("retries: " + e);
+                Thread.sleep(1_000);
+            }
         }
     }
 
@@ -109,13 +142,13 @@ public final class TransactionWorkload implements Workload {
         Admin admin = cluster.admin();
         return List.of(
                 new Action("change the transaction protocol", 3, random -> setProtocol(random.below(3))),
-                new Action(
-                        "fence a producer",
-                        5,
-                        random -> world.succeeds(
-                                "fencing",
-                                admin.fenceProducers(List.of(random.pick(IDS), "transactor-idle"))
-                                        .all())),
+                new Action("fence a producer", 5, random -> {
+                    interventionMs = world.nowMs();
+                    world.succeeds(
+                            "fencing",
+                            admin.fenceProducers(List.of(random.pick(IDS), "transactor-idle"))
+                                    .all());
+                }),
                 new Action("describe transactions", 10, random -> {
                     TopicPartition partition = new TopicPartition(random.pick(cluster.ledger.shared()).name, 0);
                     world.succeeds(
@@ -130,6 +163,10 @@ public final class TransactionWorkload implements Workload {
     @Override
     public void drain() throws Exception {
         world.await("the transactional producers", () -> producers.stream().noneMatch(SimProcess::isAlive));
+        for (String id : IDS) {
+            SimProcess last = world.spawn(id + "-last", () -> commitOnce(id));
+            world.await("a commit by " + id, () -> !last.isAlive());
+        }
         world.await("all transactions to end", () -> {
             var listing = cluster.admin().listTransactions().all();
             return world.succeeds("listing transactions", listing)

@@ -24,11 +24,15 @@ import org.apache.kafka.common.TopicPartition;
 final class Transactor {
     static final int TIMEOUT_MS = 3_000;
 
+    Consumer<KafkaException> onFailure = failure -> {};
+
     private final Cluster cluster;
     private final String name;
     private final SeededRandom random;
     private final Client client;
     private AtomicReference<Decision> decision;
+    private long beganMs;
+    private boolean timedOut;
 
     private record Client(
             Runnable begin,
@@ -40,7 +44,7 @@ final class Transactor {
     Transactor(Cluster cluster, String id, SeededRandom random) {
         this.cluster = cluster;
         this.random = random;
-        name = SimProcess.current().name();
+        name = SimProcess.current().name() + "@" + cluster.world.nowMs();
         client = random.oneIn(3) ? kafka(id) : braid(id);
     }
 
@@ -73,11 +77,16 @@ final class Transactor {
 
     /** Runs a transaction, and returns whether it committed. Throws if the producer cannot continue. */
     boolean transact(SimProcess.Task body) throws Exception {
+        return transact(body, !random.oneIn(4));
+    }
+
+    boolean transact(SimProcess.Task body, boolean commits) throws Exception {
+        beganMs = cluster.world.nowMs();
         client.begin.run();
         decision = new AtomicReference<>(Decision.OPEN);
         try {
             body.run();
-            if (!random.oneIn(4)) {
+            if (commits) {
                 decision.set(Decision.UNKNOWN);
                 client.commit.run();
                 decision.set(Decision.COMMITTED);
@@ -87,6 +96,7 @@ final class Transactor {
             }
         } catch (KafkaException e) {
             cluster.world.log("the transaction failed: " + e);
+            onFailure.accept(e);
         }
         decision.compareAndSet(Decision.OPEN, Decision.ABORTED);
         client.abort.run();
@@ -94,9 +104,16 @@ final class Transactor {
                 decision.getAndSet(Decision.ABORTED) != Decision.COMMITTED,
                 "transactions are atomic",
                 () -> name + " aborted a transaction that a consumer has read");
+        mayHaveTimedOut();
         cluster.world.log("aborted");
         cluster.world.tally.count("transactions aborted");
         return false;
+    }
+
+    /** Returns whether this or an earlier transaction has lasted so long that the coordinator may have aborted it. */
+    boolean mayHaveTimedOut() {
+        timedOut |= cluster.world.nowMs() - beganMs >= TIMEOUT_MS * 9 / 10;
+        return timedOut;
     }
 
     /** Sends a few records to the shared topics. */

@@ -140,7 +140,14 @@ final class SimChannel extends FileChannel {
     @Override
     public void force(boolean metadata) throws IOException {
         await(SimDisk.Access.FSYNC);
-        files.disk.admit("fsync " + path, 0);
+        try {
+            files.disk.admit("fsync " + path, 0);
+        } catch (IOException e) {
+            if (files.disk.isMounted(files) && inode instanceof SimFile file) {
+                file.onFailedForce();
+            }
+            throw e;
+        }
         inode.force();
     }
 

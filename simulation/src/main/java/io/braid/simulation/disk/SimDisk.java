@@ -20,6 +20,8 @@ public final class SimDisk {
         KILL,
         /** One change fails with an I/O error. */
         FAIL_ONCE,
+        /** Like {@link #FAIL_ONCE}, but waits for the fsync of an active segment. */
+        FAIL_FSYNC,
         /** All changes fail until the next mount. */
         FAIL,
         /** Another program takes all free space. */
@@ -196,7 +198,7 @@ public final class SimDisk {
     /** Admits a change that allocates {@code bytes}, or throws the error that prevents it. */
     void admit(String change, long bytes) throws IOException {
         trace.accept(change);
-        if (fault != null && changesLeft-- <= 0) {
+        if (fault != null && changesLeft-- <= 0 && (fault != Fault.FAIL_FSYNC || change.matches("fsync .*\\.cq4"))) {
             strike();
         }
         if (bytes > 0 && isFilled() && bytes > freeBytes()) {
@@ -215,7 +217,7 @@ public final class SimDisk {
                 onKilled.run();
                 throw new IOException("the process was killed");
             }
-            case FAIL, FAIL_ONCE -> {
+            case FAIL, FAIL_ONCE, FAIL_FSYNC -> {
                 failed = true;
                 throw new IOException("Input/output error");
             }

@@ -3,6 +3,7 @@ package io.braid.simulation.disk;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -17,6 +18,10 @@ final class SimFile implements Inode {
     // A hole is null. A clean page is the same array in both tables, and is copied before it is changed.
     private byte[][] cached = new byte[0][];
     private byte[][] durable = new byte[0][];
+
+    /** The pages that a failed fsync has marked as clean, although the disk lacks them. */
+    private final BitSet unwritten = new BitSet();
+
     private long size;
     private long durableSize;
     private int usedPages;
@@ -106,6 +111,7 @@ final class SimFile implements Inode {
     }
 
     private byte[] dirty(int i) {
+        unwritten.clear(i);
         if (cached[i] == ZEROS || cached[i] == page(durable, i)) {
             cached[i] = cached[i].clone();
         }
@@ -115,6 +121,7 @@ final class SimFile implements Inode {
     void resize(long newSize) {
         size = newSize;
         cached = Arrays.copyOf(cached, pagesFor(size));
+        unwritten.clear(Math.min(cached.length, unwritten.length()), unwritten.length());
         if (size % PAGE_BYTES != 0 && cached[cached.length - 1] != null) {
             Arrays.fill(dirty(cached.length - 1), (int) (size % PAGE_BYTES), PAGE_BYTES, (byte) 0);
         }
@@ -124,8 +131,19 @@ final class SimFile implements Inode {
 
     @Override
     public void force() {
+        byte[][] before = durable;
         durable = cached.clone();
+        unwritten.stream().filter(i -> i < durable.length).forEach(i -> durable[i] = contents(before, i));
         durableSize = size;
+    }
+
+    /** Marks the dirty pages as clean, as Linux does. Reads still return them, but no later fsync writes them. */
+    void onFailedForce() {
+        for (int i = 0; i < cached.length; i++) {
+            if (cached[i] != null && cached[i] != contents(durable, i)) {
+                unwritten.set(i);
+            }
+        }
     }
 
     /** Keeps the changed size and each dirty page if {@code survives} says so. A page may also be torn between sectors. */
@@ -135,12 +153,13 @@ final class SimFile implements Inode {
         long newSize = size == durableSize || survives.getAsBoolean() ? size : durableSize;
         cached = Arrays.copyOf(cached, pagesFor(newSize));
         for (int i = 0; i < cached.length; i++) {
-            if (cached[i] == null) {
+            if (cached[i] == null || unwritten.get(i)) {
                 cached[i] = page(durable, i);
             } else if (cached[i] != contents(durable, i) && !survives.getAsBoolean()) {
                 cached[i] = torn(i, survives);
             }
         }
+        unwritten.clear();
         resize(newSize);
         force();
     }

@@ -9,6 +9,7 @@ import io.braid.log.write.SegmentWriter;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.disk.SimDisk;
@@ -41,19 +42,37 @@ public final class DiskFaults implements Workload {
     public List<Action> actions() {
         Outages outages = new Outages(cluster);
         return List.of(
-                outages.harmless("slow disk", 15, DiskFaults::slowDown),
-                outages.harmless("hanging disk", 15, DiskFaults::hang),
-                outages.harmless("full disk", 15, DiskFaults::fill),
-                outages.harmless("failing disk", 15, (machine, random) -> {
+                outages.overlapping("slow disk", 15, DiskFaults::slowDown),
+                outages.overlapping("hanging disk", 15, DiskFaults::hang),
+                outages.overlapping("full disk", 15, DiskFaults::fill),
+                outages.overlapping("failing disk", 15, (machine, random) -> {
                     machine.disk.strikeAfter(
                             random.below(60), random.pick(List.of(SimDisk.Fault.FAIL, SimDisk.Fault.FAIL_ONCE)));
                     return () -> repair(machine);
                 }),
-                outages.harmless("kill during a change", 15, DiskFaults::killDuringChange),
-                outages.destructive("faulty reads", 10, DiskFaults::disturbReads),
-                outages.destructive("corrupt files", 10, this::corruptDerivedFiles),
-                outages.destructive("lose flushed entries", 20, this::loseFlushedEntries),
-                outages.destructive("replace a disk", 10, this::replace));
+                outages.overlapping("failed fsync", 15, (machine, random) -> {
+                    machine.disk.strikeAfter(random.below(60), SimDisk.Fault.FAIL_FSYNC);
+                    return () -> repair(machine);
+                }),
+                outages.overlapping("kill during a change", 15, DiskFaults::killDuringChange),
+                outages.overlapping("faulty reads", 10, unlessLastCopy(this::disturbReads)),
+                outages.overlapping("corrupt files", 10, unlessLastCopy(this::corruptDerivedFiles)),
+                outages.overlapping("lose flushed entries", 20, unlessLastCopy(this::loseFlushedEntries)),
+                outages.overlapping("replace a disk", 10, unlessLastCopy(this::replace)),
+                outages.exclusive("corrupt sealed records", 6, this::corruptSealedRecords));
+    }
+
+    /** Strikes a node that has stopped in either way, because a running node could become the last copy meanwhile. */
+    private Outages.Fault unlessLastCopy(Outages.Fault fault) {
+        return (machine, random) -> {
+            if (random.oneIn(3)) {
+                machine.stop();
+            }
+            machine.kill();
+            return cluster.copies.admit(machine, Copies.Loss.EVERYTHING)
+                    ? fault.strike(machine, random)
+                    : machine::start;
+        };
     }
 
     @Override
@@ -110,7 +129,7 @@ public final class DiskFaults implements Workload {
     }
 
     /** Strikes a node that is running, shutting down or recovering. */
-    private static SimProcess.Task killDuringChange(Machine machine, SeededRandom random) throws Exception {
+    static SimProcess.Task killDuringChange(Machine machine, SeededRandom random) throws Exception {
         if (random.oneIn(3)) {
             machine.kill();
             machine.start();
@@ -122,8 +141,9 @@ public final class DiskFaults implements Workload {
         return () -> repair(machine);
     }
 
-    private static SimProcess.Task disturbReads(Machine machine, SeededRandom random) {
-        machine.corrupted = true;
+    private SimProcess.Task disturbReads(Machine machine, SeededRandom random) {
+        cluster.image().shards().forEach(shard -> machine.corruptShards.add(shard.id()));
+        machine.start();
         SimDisk.ReadFault fault = random.oneIn(3) ? SimDisk.ReadFault.FAIL : SimDisk.ReadFault.CORRUPT;
         machine.disk.useLatency(access -> {
             boolean strikes =
@@ -145,22 +165,19 @@ public final class DiskFaults implements Workload {
 
     /** Flips bits in files that the node can rebuild from its log or copy from a leader. */
     private SimProcess.Task corruptDerivedFiles(Machine machine, SeededRandom random) throws Exception {
-        machine.stop();
         List<Path> files = find(
                 machine.disk.mount(),
                 random.pick(List.of("checkpoint-.*", "state-.*", ".*\\.idx", "forced|log.properties")));
         for (Path file : files.stream().filter(each -> !random.oneIn(3)).toList()) {
             cluster.world.log("corrupt " + file);
             machine.disk.corrupt(file);
-            machine.corrupted = true;
+            machine.corruptShards.add(shardOf(file));
         }
         return machine::start;
     }
 
     /** Cuts each active segment before its flushed position, like a disk that ignores fsync. */
     private SimProcess.Task loseFlushedEntries(Machine machine, SeededRandom random) throws Exception {
-        machine.kill();
-        machine.corrupted = true;
         for (Path file : find(machine.disk.mount(), ".*\\.cq4")) {
             long mark = FlushMark.read(file.getParent().resolveSibling("forced"));
             if (LogPosition.position(mark) > 0
@@ -169,6 +186,7 @@ public final class DiskFaults implements Workload {
                 cluster.world.log(
                         "cut " + file + " to " + size + " of " + LogPosition.position(mark) + " flushed bytes");
                 DurableFiles.truncate(file, size);
+                machine.corruptShards.add(shardOf(file));
             }
         }
         machine.start();
@@ -178,20 +196,57 @@ public final class DiskFaults implements Workload {
             machine.kill();
             machine.start();
         }
-        return cluster::awaitServing;
+        return machine::start;
     }
 
     /** Empties a log directory. A controller keeps its metadata, as if that had a separate disk. */
     private SimProcess.Task replace(Machine machine, SeededRandom random) throws IOException {
-        machine.kill();
-        Path directory = machine.disk.mount().resolve(random.pick(directories));
+        empty(machine.disk.mount().resolve(random.pick(directories)));
+        return machine::start;
+    }
+
+    private static void empty(Path directory) throws IOException {
         for (Path child : DurableFiles.list(directory)) {
             if (!child.getFileName().toString().equals("metadata")) {
                 DurableFiles.deleteTree(child);
             }
         }
         DurableFiles.force(directory);
-        return machine::start;
+    }
+
+    /** Flips a bit in sealed segments. No reader may receive a corrupt record until the operator replaces the disks. */
+    private SimProcess.Task corruptSealedRecords(Machine machine, SeededRandom random) throws Exception {
+        machine.stop();
+        if (!cluster.copies.admit(machine, Copies.Loss.EVERYTHING)) {
+            return machine::start;
+        }
+        for (Path file : find(machine.disk.mount(), ".*\\.log")) {
+            if (random.oneIn(3)) {
+                cluster.world.log("corrupt " + file);
+                machine.disk.corrupt(file);
+                machine.corruptShards.add(shardOf(file));
+            }
+        }
+        machine.start();
+        Thread.sleep(random.between(500, 4_000));
+        return () -> {
+            cluster.world.await("other copies of the shards of " + machine, () -> {
+                machine.start();
+                return cluster.copies.admit(machine, Copies.Loss.EVERYTHING);
+            });
+            machine.kill();
+            Path root = machine.disk.mount();
+            for (String directory : directories) {
+                empty(root.resolve(directory));
+            }
+            machine.corruptShards.clear();
+            machine.start();
+        };
+    }
+
+    /** Returns the id of the shard that a file belongs to. */
+    public static int shardOf(Path file) {
+        return Integer.parseInt(file.toString().replaceAll(".*/shards/(\\d+).*", "$1"));
     }
 
     /** Returns the files of shards whose names match a pattern. */

@@ -8,6 +8,7 @@ import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Host;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -35,45 +36,52 @@ public final class MachineFaults implements Workload {
     public List<Action> actions() {
         Outages outages = new Outages(cluster);
         return List.of(
-                outages.harmless("kill", 20, (machine, random) -> {
+                outages.overlapping("kill", 20, (machine, random) -> {
                     machine.kill();
                     return machine::start;
                 }),
-                outages.harmless("restart", 10, (machine, random) -> {
+                outages.overlapping("restart", 10, (machine, random) -> {
                     machine.stop();
                     return machine::start;
                 }),
-                outages.harmless("pause", 8, (machine, random) -> {
+                outages.overlapping("pause", 8, (machine, random) -> {
                     machine.process().pause();
                     return machine.process()::resume;
                 }),
-                outages.harmless(
+                outages.overlapping(
                         "isolate",
                         5,
                         (machine, random) -> cut((from, to) -> from == machine.host || to == machine.host)),
-                outages.harmless("cut one direction", 4, (machine, random) -> {
+                outages.overlapping("cut one direction", 4, (machine, random) -> {
                     boolean inbound = random.oneIn(2);
                     return cut((from, to) -> (inbound ? to : from) == machine.host);
                 }),
-                outages.harmless("cut a link", 8, (machine, random) -> {
+                outages.overlapping("cut a link", 8, (machine, random) -> {
                     Host other = random.pick(cluster.machines).host;
                     return cut((from, to) -> from == machine.host && to == other);
                 }),
-                outages.harmless("partition", 15, this::partition),
-                outages.harmless("delay packets", 8, (machine, random) -> {
+                outages.overlapping("partition", 15, this::partition),
+                outages.overlapping("delay packets", 8, (machine, random) -> {
                     machine.host.delay(random.between(1_000, 300_000));
                     return () -> machine.host.delay(0);
                 }),
-                outages.harmless("starve threads", 8, (machine, random) -> {
+                outages.overlapping("starve threads", 8, (machine, random) -> {
                     machine.process().starve(random.pick(THREADS), random.between(1_000, 500_000));
                     return () -> machine.process().starve("", 0);
                 }),
-                outages.destructive("power loss", 10, this::losePower),
-                outages.destructive("volume loses its cache", 10, this::loseCache),
-                new Action("force a Raft election", 6, random -> cluster.quorum.forceElection()),
-                new Action("reset connections", 10, random -> random.pick(cluster.machines)
-                        .host
-                        .resetConnections(1 + random.below(4))));
+                outages.overlapping("power loss", 10, this::losePower),
+                outages.overlapping("volume loses its cache", 10, this::loseCache),
+                outages.overlapping("power loss during a change", 10, MachineFaults::losePowerDuringChange),
+                outages.overlapping("power loss during a catch-up", 6, this::losePowerDuringCatchUp),
+                new Action("silent name server", 4, this::silenceNames),
+                new Action("force a Raft election", 6, random -> {
+                    world.onFault("force a Raft election");
+                    cluster.quorum.forceElection();
+                }),
+                new Action("reset connections", 10, random -> {
+                    world.onFault("reset connections");
+                    random.pick(cluster.machines).host.resetConnections(1 + random.below(4));
+                }));
     }
 
     private SimProcess.Task cut(BiPredicate<Host, Host> dropped) {
@@ -97,24 +105,75 @@ public final class MachineFaults implements Workload {
         };
     }
 
+    /** Nodes must reconnect with the addresses that they know. */
+    private void silenceNames(SeededRandom random) throws Exception {
+        if (cluster.settings.containsKey("advertised.inter.broker.listener")) {
+            world.duringFault("silent name server", () -> {
+                Runnable repair = world.network.silenceNames();
+                random.pick(cluster.machines).host.resetConnections(1);
+                Thread.sleep(random.between(100, 4_000));
+                repair.run();
+            });
+        }
+    }
+
     private SimProcess.Task losePower(Machine machine, SeededRandom random) {
-        boolean everywhere = "group".equals(cluster.settings.get("flush")) && random.oneIn(2);
-        List<Machine> dark = everywhere ? cluster.machines : List.of(machine);
+        return cutPower(withOthers(machine, random.oneIn(4)), machine, random);
+    }
+
+    /** Returns the machine and, on request, all machines without a fault, which it reserves. */
+    private List<Machine> withOthers(Machine machine, boolean others) {
+        List<Machine> victims = new ArrayList<>(List.of(machine));
+        for (Machine other : cluster.machines) {
+            if (others && !cluster.struck.contains(other)) {
+                cluster.struck.add(other);
+                victims.add(other);
+            }
+        }
+        return victims;
+    }
+
+    private SimProcess.Task cutPower(List<Machine> victims, Machine first, SeededRandom random) {
         if (!random.oneIn(3)) {
             // A silent connection stalls a client for 30 s, which doubles the length of the run.
-            dark.forEach(each -> each.host.resetConnections(1));
+            victims.forEach(each -> each.host.resetConnections(1));
         }
-        dark.forEach(Machine::losePower);
-        return () -> dark.forEach(Machine::start);
+        victims.forEach(Machine::losePower);
+        return () -> restart(victims, first);
+    }
+
+    private void restart(List<Machine> victims, Machine first) {
+        victims.forEach(Machine::start);
+        victims.stream().filter(other -> other != first).forEach(cluster.struck::remove);
+    }
+
+    /** Strikes between two changes of the files of a node that is running, shutting down or recovering. */
+    private static SimProcess.Task losePowerDuringChange(Machine machine, SeededRandom random) throws Exception {
+        machine.onKilledDuringChange = () -> {
+            machine.host.resetConnections(1);
+            machine.losePower();
+        };
+        SimProcess.Task repair = DiskFaults.killDuringChange(machine, random);
+        return () -> {
+            machine.onKilledDuringChange = () -> {};
+            repair.run();
+        };
+    }
+
+    /** Lets a node fall behind. While it catches up, it loses power, sometimes together with its leaders. */
+    private SimProcess.Task losePowerDuringCatchUp(Machine machine, SeededRandom random) throws InterruptedException {
+        machine.kill();
+        Thread.sleep(random.between(500, 3_000));
+        machine.start();
+        Thread.sleep(random.between(1, random.oneIn(2) ? 200 : 1_000));
+        return cutPower(withOthers(machine, random.oneIn(3)), machine, random);
     }
 
     /** Remounts a volume without a reboot, and restarts its node before it is fenced. Other killed nodes lose nothing. */
     private SimProcess.Task loseCache(Machine machine, SeededRandom random) throws InterruptedException {
-        if (random.oneIn(3)) {
-            cluster.machines.forEach(Machine::kill);
-        }
-        machine.kill();
-        machine.disk.loseCache(random.pick(List.of(0, 30)));
+        List<Machine> victims = withOthers(machine, random.oneIn(3));
+        victims.forEach(Machine::kill);
+        machine.loseCache(random.pick(List.of(0, 30)));
         machine.start();
         if (random.oneIn(3)) {
             // The node may die after its recovery has found the loss, but before it has left the ISR.
@@ -122,7 +181,7 @@ public final class MachineFaults implements Workload {
             machine.kill();
             machine.start();
         }
-        return () -> cluster.machines.forEach(Machine::start);
+        return () -> restart(victims, machine);
     }
 
     @Override

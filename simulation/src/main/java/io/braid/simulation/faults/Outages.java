@@ -9,15 +9,16 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.List;
 
-/** Turns faults into actions, and limits their overlap to the combinations that Braid promises to survive. */
+/** Turns faults into actions. The seed decides how many machines they may affect at the same time. */
 public final class Outages {
     private static final long SETTLE_MS = 200;
     private static final int SETTLE_ATTEMPTS = 25;
 
     private final Cluster cluster;
     private final World world;
+    private final int maxStruck;
 
-    /** Starts a fault, and returns its repair. */
+    /** Starts a fault, and returns its repair. A fault that destroys data must first consult {@link Cluster#copies}. */
     public interface Fault {
         SimProcess.Task strike(Machine machine, SeededRandom random) throws Exception;
     }
@@ -25,25 +26,34 @@ public final class Outages {
     public Outages(Cluster cluster) {
         this.cluster = cluster;
         world = cluster.world;
+        maxStruck = world.random("overlap").pick(List.of(1, 2, 2, 3));
     }
 
-    /** Returns a fault that loses no data, so that it may overlap with the faults of other machines. */
-    public Action harmless(String name, int weight, Fault fault) {
+    /** Returns a fault that strikes in any state of the cluster. It waits briefly if too many machines have one. */
+    public Action overlapping(String name, int weight, Fault fault) {
         return new Action(name, weight, random -> {
-            Machine machine = random.pick(cluster.machines);
-            // A second fault is rare, so that the cluster makes progress most of the time.
-            if (!cluster.struck.contains(machine) && (cluster.struck.isEmpty() || random.oneIn(3))) {
-                cluster.struck.add(machine);
-                run(name, fault, machine, random);
-                cluster.struck.remove(machine);
+            for (int attempt = 0; attempt < SETTLE_ATTEMPTS; attempt++) {
+                List<Machine> spared = cluster.machines.stream()
+                        .filter(machine -> !cluster.struck.contains(machine))
+                        .toList();
+                if (!spared.isEmpty() && cluster.struck.size() < maxStruck) {
+                    Machine machine = random.pick(spared);
+                    cluster.struck.add(machine);
+                    run(name, fault, machine, random);
+                    cluster.struck.remove(machine);
+                    return;
+                }
+                Thread.sleep(SETTLE_MS);
             }
+            world.tally.count("faults omitted");
         });
     }
 
-    /** Returns a fault that loses data. It strikes alone, and only while all replicas are in sync. */
-    public Action destructive(String name, int weight, Fault fault) {
+    /** Returns a fault that an operator directs step by step. It strikes alone, and only while all replicas are in sync. */
+    public Action exclusive(String name, int weight, Fault fault) {
         return new Action(name, weight, random -> {
             if (cluster.struck.containsAll(cluster.machines)) {
+                world.tally.count("faults omitted");
                 return;
             }
             cluster.struck.addAll(cluster.machines);
@@ -51,6 +61,8 @@ public final class Outages {
             if (awaitRedundancy(machine)) {
                 run(name, fault, machine, random);
                 cluster.awaitServing();
+            } else {
+                world.tally.count("faults omitted");
             }
             cluster.machines.forEach(cluster.struck::remove);
         });
@@ -77,10 +89,11 @@ public final class Outages {
 
     private void run(String name, Fault fault, Machine machine, SeededRandom random) throws Exception {
         world.log(name + " " + machine);
-        world.tally.count("faults: " + name);
-        SimProcess.Task repair = fault.strike(machine, random);
-        Thread.sleep(random.between(10, random.oneIn(4) ? 6_000 : 1_500));
-        world.log("repair " + machine);
-        repair.run();
+        world.duringFault(name, () -> {
+            SimProcess.Task repair = fault.strike(machine, random);
+            Thread.sleep(random.between(10, random.oneIn(20) ? 12_000 : random.oneIn(5) ? 5_000 : 1_200));
+            world.log("repair " + machine);
+            repair.run();
+        });
     }
 }

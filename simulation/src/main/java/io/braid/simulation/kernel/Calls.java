@@ -4,8 +4,10 @@ import io.braid.simulation.hooks.Hooks;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.UnknownHostException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -140,6 +142,18 @@ public final class Calls {
     @Replaces(value = Object.class, name = "notifyAll")
     public static void signalAll(Object monitor) {
         monitors().signal(monitor);
+    }
+
+    @Replaces(InetAddress.class)
+    public static InetAddress[] getAllByName(String name) throws UnknownHostException {
+        return SimThread.current() != null && name != null && name.endsWith(NameServer.DOMAIN)
+                ? new InetAddress[] {NameServer.current().lookUp(name)}
+                : InetAddress.getAllByName(name);
+    }
+
+    @Replaces(InetAddress.class)
+    public static InetAddress getByName(String name) throws UnknownHostException {
+        return getAllByName(name)[0];
     }
 
     /** Keeps blocking sockets, which only diagnostics use, off the real network. */

@@ -180,8 +180,8 @@ public final class KeyWorkload implements Workload {
                 new Action("change key.partitioner", 30, this::changePartitioner),
                 new Action("delete keyed records", 15, this::deleteRecords),
                 new Action("re-create a keyed topic", 5, this::recreate),
-                outages.harmless("corrupt key index", 20, this::corruptIndex),
-                outages.harmless("read from an isolated leader", 5, this::readFromIsolated));
+                outages.overlapping("corrupt key index", 20, this::corruptIndex),
+                outages.overlapping("read from an isolated leader", 5, this::readFromIsolated));
     }
 
     private void toggleIndex(SeededRandom random) throws InterruptedException {

@@ -68,6 +68,17 @@ final class KeyedWrite {
     }
 
     @Override
+    public boolean equals(Object other) {
+        return this == other;
+    }
+
+    /** All identity hash codes are equal in a simulation, which would make large sets slow. */
+    @Override
+    public int hashCode() {
+        return id.hashCode();
+    }
+
+    @Override
     public String toString() {
         return (value == null ? "tombstone " : "record ") + id + " at " + partition + "@" + offset + " (sent at "
                 + sentUs + " us" + (visibleUs == NEVER ? "" : ", visible at " + visibleUs + " us")

@@ -1,6 +1,7 @@
 package io.braid.simulation.ledger;
 
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.Tally;
 import io.braid.simulation.Timeline;
 import io.braid.simulation.Violation;
 import java.util.ArrayList;
@@ -109,6 +110,19 @@ public final class Ledger {
                 () -> write + " was read from " + topic + "-" + partition);
         onStored(write, offset);
         return write;
+    }
+
+    /** Counts the stored records that readers must receive at the end of the run, and the reasons that excuse the others. */
+    public void count(Tally tally) {
+        for (Write write : writes) {
+            if (write.isOwed()) {
+                tally.count(Tally.CHECKED);
+            } else if (write.offset >= 0 && write.decision.get() != Write.Decision.ABORTED) {
+                boolean trimmed = write.offset < write.topic.maxLogStart(write.partition);
+                boolean committed = write.decision.get() == Write.Decision.COMMITTED;
+                tally.count(Tally.EXCUSED + (trimmed ? "log start" : committed ? "compaction" : "unknown outcome"));
+            }
+        }
     }
 
     void check(boolean holds, String invariant, Supplier<String> detail) {

@@ -1,6 +1,7 @@
 package io.braid.simulation.ledger;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,7 +18,11 @@ public final class TopicHistory {
     public int partitions;
 
     private final Map<Integer, NavigableMap<Long, Write>> stored = new TreeMap<>();
-    private final List<Predicate<Write>> deletable = new ArrayList<>();
+    private final List<Predicate<Write>> compactable = new ArrayList<>();
+    private final Map<Integer, Long> logStarts = new HashMap<>();
+
+    /** Tests whether retention may delete a record now, also in a copy of the topic. */
+    public Predicate<Write> mayExpire = write -> false;
 
     TopicHistory(String name, int partitions) {
         this.name = name;
@@ -29,13 +34,24 @@ public final class TopicHistory {
         return stored.computeIfAbsent(partition, unused -> new TreeMap<>());
     }
 
-    /** Lets the cluster delete records while they match. Call it before the request that permits the deletion. */
-    public void allowDeletion(Predicate<Write> matches) {
-        deletable.add(matches);
+    /** Lets the cluster compact records away while they match. */
+    public void allowCompaction(Predicate<Write> matches) {
+        compactable.add(matches);
+    }
+
+    /** Lets the cluster delete the records below an offset. Call it before the request that permits the deletion. */
+    public void allowLogStart(int partition, long offset) {
+        logStarts.merge(partition, offset, Math::max);
+    }
+
+    /** Returns the highest log start offset that the partition may have. */
+    public long maxLogStart(int partition) {
+        return logStarts.getOrDefault(partition, 0L);
     }
 
     public boolean mayDelete(Write write) {
-        return deletable.stream().anyMatch(matches -> matches.test(write));
+        return (write.offset >= 0 && write.offset < maxLogStart(write.partition))
+                || compactable.stream().anyMatch(matches -> matches.test(write));
     }
 
     public Stream<TopicPartition> topicPartitions() {

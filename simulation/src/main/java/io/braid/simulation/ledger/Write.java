@@ -44,6 +44,11 @@ public final class Write {
         return offset;
     }
 
+    /** Returns whether an error has promised that this record is not stored. */
+    public boolean isRejected() {
+        return rejected;
+    }
+
     /** Returns whether every reader must receive this record. */
     public boolean isOwed() {
         return offset >= 0 && decision.get() == Decision.COMMITTED && !topic.mayDelete(this);
@@ -55,6 +60,17 @@ public final class Write {
 
     public org.apache.kafka.clients.producer.ProducerRecord<String, String> toKafka() {
         return new org.apache.kafka.clients.producer.ProducerRecord<>(topic.name, partition, key, value);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other;
+    }
+
+    /** All identity hash codes are equal in a simulation, which would make large sets slow. */
+    @Override
+    public int hashCode() {
+        return id;
     }
 
     @Override

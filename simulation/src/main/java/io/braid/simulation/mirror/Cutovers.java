@@ -105,11 +105,11 @@ final class Cutovers {
         }
         boolean excused =
                 original.deleted || reports(promotion, original.name) || reports(promotion, "could not be compared");
-        // A promoted topic applies its retention itself, which is short only for shared topics.
-        long start = log == null || original.name.startsWith(SourceTopics.PREFIX) ? 0 : log.start();
         for (Write write : owed.writes) {
+            // A promoted topic applies its retention itself.
+            boolean expired = log != null && write.offset() < log.start() && write.topic.mayExpire.test(write);
             boolean lost = write.partition == partition
-                    && write.offset() >= start
+                    && !expired
                     && write.isOwed()
                     && (log == null || !write.value.equals(log.values().get(write.offset())));
             world.check(excused || !lost, COMPLETE, () -> write + " is missing after " + promotion);

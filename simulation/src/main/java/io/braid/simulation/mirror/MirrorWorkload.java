@@ -59,13 +59,13 @@ public final class MirrorWorkload implements Workload {
         standby = new Cluster(world, "standby", random.oneIn(8) ? 3 : 1);
         standby.set("mirror.promotion.quiet.ms=" + random.pick(List.of(0, 1_500)));
         kind = random.oneIn(3) ? SourceKind.BRAID : random.pick(List.of(SourceKind.values()));
-        kind.presentTo(standby);
         migrates = random.oneIn(2);
         faults = new MachineFaults(standby);
         Requests requests = new Requests();
         Partitions copies = new Partitions(standby, requests);
         originals = new Partitions(source, requests);
         topics = new SourceTopics(source, originals);
+        kind.presentTo(standby, topics);
         access = new SourceAccess(source, standby);
         operator = new LinkOperator(source, standby, requests);
         audit = new CopyAudit(standby, copies, kind, operator.discarded);

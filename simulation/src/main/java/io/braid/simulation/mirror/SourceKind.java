@@ -1,7 +1,10 @@
 package io.braid.simulation.mirror;
 
+import io.braid.broker.mirror.fetch.PartitionFetcher;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The system that the link believes it copies from. Probes hide the features that such a source lacks. */
@@ -14,10 +17,20 @@ enum SourceKind {
 
     private static final short OLD_FETCH_VERSION = 11;
 
-    void presentTo(Cluster standby) {
-        // Kafka returns a batch if it has one. The disguised source may return none, which then proves no gap.
+    /** Kafka returns a batch if it has one, but the disguised source may not. Kafka could do so only after a compaction. */
+    private static boolean mayBeGap(Object fetcher, SourceTopics topics) {
+        PartitionFetcher copy = (PartitionFetcher) fetcher;
+        Uuid sourceId = Probes.read(copy, "sourceId", Uuid.class);
+        int partition = Probes.read(copy, "partition", Integer.class);
+        return topics.all().stream().filter(topic -> topic.id.equals(sourceId)).anyMatch(topic -> LongStream.range(
+                        copy.fetchOffset(), Probes.read(copy, "sourceEnd", Long.class))
+                .mapToObj(topic.history.stored(partition)::get)
+                .allMatch(write -> write != null && topic.history.mayDelete(write)));
+    }
+
+    void presentTo(Cluster standby, SourceTopics topics) {
         Probes.around("io.braid.broker.mirror.fetch.PartitionFetcher.onQuiet", call -> {
-            call.arguments()[1] = false;
+            call.arguments()[1] = (Boolean) call.arguments()[1] && mayBeGap(call.self(), topics);
             return call.proceed();
         });
         Probes.around(

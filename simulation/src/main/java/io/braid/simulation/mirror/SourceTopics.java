@@ -145,7 +145,7 @@ final class SourceTopics {
     private boolean deleteRecords(Original topic, SeededRandom random) throws InterruptedException {
         NavigableMap<Long, Write> stored = topic.history.stored(0);
         long start = stored.isEmpty() ? 0 : stored.lastKey() + random.below(2);
-        topic.history.allowDeletion(write -> write.partition == 0 && write.offset() < start);
+        topic.history.allowLogStart(0, start);
         boolean done = cluster.changes().deleteRecords(new TopicPartition(topic.name, 0), start);
         topic.logStart = done ? start : topic.logStart;
         return done;

@@ -1,6 +1,7 @@
 package io.braid.simulation.net;
 
 import io.braid.simulation.kernel.Calls;
+import io.braid.simulation.kernel.NameServer;
 import io.braid.simulation.kernel.SimProcess;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,10 @@ public final class Host {
         return address.getHostAddress();
     }
 
+    public String name() {
+        return "host-" + ip().replace('.', '-') + NameServer.DOMAIN;
+    }
+
     boolean isUp() {
         return up;
     }
@@ -48,6 +53,7 @@ public final class Host {
     public void attach(SimProcess process) {
         up = true;
         process.local(LOCAL, () -> this);
+        network.attach(process);
         process.onKill(() -> {
             listeners.clear();
             List.copyOf(sockets).forEach(SimSocket::release);

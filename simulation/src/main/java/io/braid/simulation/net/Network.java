@@ -2,23 +2,31 @@ package io.braid.simulation.net;
 
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.Timeline;
+import io.braid.simulation.Violation;
+import io.braid.simulation.kernel.NameServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 
 /** The hosts of a run and the faults between them. */
-public final class Network {
+public final class Network implements NameServer {
+    private static final long LOOKUP_TIMEOUT_MS = 10_000;
     private static final long RETRANSMIT_US = 200_000;
 
     final Timeline timeline;
     final SeededRandom random;
     private final Map<InetAddress, Host> hosts = new LinkedHashMap<>();
     private final List<BiPredicate<Host, Host>> cuts = new ArrayList<>();
+
+    private int silentNameServers;
 
     public Network(Timeline timeline, SeededRandom random) {
         this.timeline = timeline;
@@ -47,6 +55,30 @@ public final class Network {
             }
         }
         return from.isUp() && to.isUp();
+    }
+
+    /** Makes lookups time out, and returns the action that repairs the name server. */
+    public Runnable silenceNames() {
+        silentNameServers++;
+        return () -> silentNameServers--;
+    }
+
+    @Override
+    public InetAddress lookUp(String name) throws UnknownHostException {
+        String thread = Thread.currentThread().getName();
+        if (!thread.equals("braid-resolver") && !thread.equals("main")) {
+            throw new Violation("only resolver threads look up names", thread + " looks up " + name);
+        }
+        if (silentNameServers > 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOKUP_TIMEOUT_MS));
+            throw new UnknownHostException(name + ": Temporary failure in name resolution");
+        }
+        for (Host host : hosts.values()) {
+            if (host.name().equals(name)) {
+                return InetAddress.getByAddress(name, host.address.getAddress());
+            }
+        }
+        throw new UnknownHostException(name);
     }
 
     /** Returns the host with an address. Any other address is the caller's own. */

@@ -59,10 +59,17 @@ final class DeliveryOracle {
         }
     }
 
+    private final Map<List<Object>, Long> fetchedMs = new HashMap<>();
+
     DeliveryOracle(Cluster cluster, Map<String, QueueGroup> groups) {
         this.cluster = cluster;
         this.groups = groups;
         world = cluster.world;
+    }
+
+    /** Returns when a leader last received a fetch of a group for a partition number, or -1. */
+    long fetchedMs(String group, int partition) {
+        return fetchedMs.getOrDefault(List.of(group, partition), -1L);
     }
 
     void install() {
@@ -141,6 +148,7 @@ final class DeliveryOracle {
                 .shard(shardId)
                 .filter(shard -> shard.leader() == cluster.caller().orElseThrow().id)
                 .equals(newest.shard(shardId));
+        queuesOf(call).forEach(queue -> fetchedMs.put(List.of(queue.group(), queue.partition()), world.nowMs()));
         List<Fetch> fetches = queuesOf(call).stream()
                 .map(queue -> new Fetch(
                         groups.get(queue.group()),

@@ -147,7 +147,7 @@ final class Jobs {
     }
 
     private boolean deleteThrough(Write last) throws InterruptedException {
-        last.topic.allowDeletion(write -> write.partition == last.partition && write.offset() <= last.offset());
+        last.topic.allowLogStart(last.partition, last.offset() + 1);
         return cluster.changes().deleteRecords(new TopicPartition(last.topic.name, last.partition), last.offset() + 1);
     }
 

@@ -139,10 +139,10 @@ final class QueueGroup {
                 : mayBeFinished(write);
     }
 
-    /** Returns whether as many records have returned, or were deleted, as redrives have reported. */
-    boolean hasCompletedRedrives() {
+    /** Returns whether as many records have returned, or were deleted or forgotten, as redrives have reported. */
+    boolean hasCompletedRedrives(long forgotten) {
         return !settings.containsKey(DEAD_LETTERS)
-                || redriven
+                || redriven - forgotten
                         <= records.entrySet().stream()
                                 .mapToLong(entry -> find(entry.getKey())
                                                 .filter(Write::isOwed)

@@ -34,7 +34,10 @@ final class QueueOperator {
     private final World world;
     private final Requests requests = new Requests();
 
-    QueueOperator(Cluster cluster) {
+    private final DeliveryOracle deliveries;
+
+    QueueOperator(Cluster cluster, DeliveryOracle deliveries) {
+        this.deliveries = deliveries;
         this.cluster = cluster;
         world = cluster.world;
     }
@@ -91,6 +94,7 @@ final class QueueOperator {
 
     /** Runs a new group briefly, resets one of its queues, and deletes it. */
     void resetAndDelete(QueueGroup group, SeededRandom random) throws Exception {
+        int partitionsBefore = group.sources.get(0).partitions;
         QueueWorker worker = new QueueWorker(cluster, group, true);
         worker.start();
         Thread.sleep(random.between(1, 3_000));
@@ -121,6 +125,7 @@ final class QueueOperator {
                     COMPLETE,
                     () -> group.name + " was reset to " + first.get() + ", but is at " + found);
         }
+        long deletedMs = world.nowMs();
         if (world.succeeds(
                 "delete " + group.name,
                 random.oneIn(2)
@@ -132,9 +137,9 @@ final class QueueOperator {
             describe(group, random)
                     .ifPresent(left -> world.check(
                             left.partitions().stream()
-                                    .noneMatch(queue -> queue.partition() == partition.partition()
-                                            && queue.startOffset() == offset
-                                            && offset > 0),
+                                    .allMatch(queue -> (queue.partition() >= partitionsBefore
+                                                    && queue.startOffset() == 0)
+                                            || deliveries.fetchedMs(group.name, queue.partition()) >= deletedMs),
                             COMPLETE,
                             () -> group.name + " was deleted, but has " + left));
         }

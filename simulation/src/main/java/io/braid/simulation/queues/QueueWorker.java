@@ -27,6 +27,9 @@ final class QueueWorker {
     private boolean closing;
     private boolean disturbed;
 
+    /** Whether the current Kafka consumer has renewed a lock. */
+    private boolean renewed;
+
     QueueWorker(Cluster cluster, QueueGroup group, boolean braid) {
         this.cluster = cluster;
         this.group = group;
@@ -125,7 +128,7 @@ final class QueueWorker {
                 // After a renewal, Kafka's consumer can demand the acknowledgment of a record that the last poll did
                 // not return.
                 world.check(
-                        String.valueOf(e.getMessage()).startsWith("All records must be acknowledged"),
+                        renewed && String.valueOf(e.getMessage()).startsWith("All records must be acknowledged"),
                         "nothing throws",
                         e::toString);
                 world.tally.count("share consumers replaced");
@@ -135,6 +138,7 @@ final class QueueWorker {
 
     private void consume(Map<String, Object> settings) throws InterruptedException {
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            renewed = false;
             consumer.subscribe(group.subscription);
             while (!closing) {
                 try {
@@ -151,7 +155,9 @@ final class QueueWorker {
     private void poll(KafkaShareConsumer<String, String> consumer) throws InterruptedException {
         for (var record : consumer.poll(Duration.ofSeconds(1))) {
             if (!defaults) {
-                consumer.acknowledge(record, work());
+                AcknowledgeType type = work();
+                renewed |= type == AcknowledgeType.RENEW;
+                consumer.acknowledge(record, type);
             }
         }
         if (random.oneIn(3)) {

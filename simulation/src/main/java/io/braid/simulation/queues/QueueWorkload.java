@@ -7,6 +7,7 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class QueueWorkload implements Workload {
     // Until this time, the queues' budget appears to be filled to this percentage.
     private long scarceUntilMs;
     private long usedPercent;
+    private long forgottenLetters;
 
     public QueueWorkload(Cluster cluster) {
         this.cluster = cluster;
@@ -40,9 +42,16 @@ public final class QueueWorkload implements Workload {
         random = world.random("queues");
         viewsShared = random.oneIn(5);
         jobs = new Jobs(cluster);
-        operator = new QueueOperator(cluster);
+        DeliveryOracle deliveries = new DeliveryOracle(cluster, groups);
+        operator = new QueueOperator(cluster, deliveries);
         deadLetters = new DeadLetterOracle(cluster, groups);
-        new DeliveryOracle(cluster, groups).install();
+        deliveries.install();
+        Probes.around(CORE + "DeadLetterHistory.shrinkTo", call -> {
+            long before = lettersIn(call.self());
+            Object shrunk = call.proceed();
+            forgottenLetters += before - lettersIn(call.self());
+            return shrunk;
+        });
         cluster.set("group.share.min.session.timeout.ms=6000 group.share.min.heartbeat.interval.ms=2000");
 
         // A short run would reach none of these thresholds.
@@ -56,6 +65,12 @@ public final class QueueWorkload implements Workload {
         if (random.oneIn(2)) {
             Probes.skip(CORE + "Tenants.share", viewsShared ? 32 : 4);
         }
+    }
+
+    private static long lettersIn(Object history) throws ReflectiveOperationException {
+        Method records = history.getClass().getDeclaredMethod("records", boolean.class);
+        records.setAccessible(true);
+        return (Long) records.invoke(history, false) + (Long) records.invoke(history, true);
     }
 
     @Override
@@ -177,8 +192,7 @@ public final class QueueWorkload implements Workload {
                     .map(write -> group.name + " to finish " + write)
                     .toList());
             // Without memory, a queue forgets its oldest dead letters and reports that.
-            world.await(
-                    "the redriven records of " + group.name, () -> scarceUntilMs > 0 || group.hasCompletedRedrives());
+            world.await("the redriven records of " + group.name, () -> group.hasCompletedRedrives(forgottenLetters));
             world.awaitNone(() -> backlogOf(group));
         }
     }

@@ -1,13 +1,20 @@
 package io.braid.simulation.replication;
 
+import io.braid.broker.shard.replica.LogComparison;
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.files.LogFiles;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Copies;
+import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
+import io.braid.simulation.kernel.SimProcess;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -37,6 +44,28 @@ public final class ReplicationChecks implements Workload {
         new PartitionOracle(world).observe(probes);
         observeReplicas(probes);
         observeLogs(probes);
+        cluster.copies = this::admit;
+        Probes.around("io.braid.broker.shard.replica.LogComparison.decide", this::electIfAmbiguous);
+    }
+
+    /** Stands in for the operator, for whom a shard waits if its logs do not show which replica has all committed entries. */
+    private Object electIfAmbiguous(Probes.Call call) throws Throwable {
+        LogComparison.Outcome outcome = (LogComparison.Outcome) call.proceed();
+        if (outcome.election().isPresent()
+                || outcome.reason().contains("unavailable")
+                || cluster.caller().isEmpty()) {
+            return outcome;
+        }
+        ShardImage shard = call.argument(ShardImage.class);
+        List<Long> epochs = shard.replicas().stream()
+                .map(id -> metadata.newest().broker(id).orElseThrow().epoch())
+                .toList();
+        world.tally.count("elections that needed an operator");
+        return new LogComparison.Outcome(
+                oracle(shard.id())
+                        .completeReplica(shard)
+                        .map(leader -> new Command.RecoverShard(shard.id(), shard.version(), leader, epochs)),
+                "an operator decides, because " + outcome.reason());
     }
 
     private ShardOracle oracle(int shardId) {
@@ -86,27 +115,53 @@ public final class ReplicationChecks implements Workload {
             }
         });
         probes.after(
-                "log.recovery.LossReport.lost",
+                "log.recovery.LossReport.corruption",
                 (machine, call, result) -> world.check(
-                        call.arguments().length == 0 || isCorruptionInjected(),
-                        "recovery finds all flushed entries",
+                        machine.corruptShards.contains(Probes.read(call.self(), "context.shard", Integer.class)),
+                        "recovery finds all flushed entries intact",
                         () -> machine + " reports " + Arrays.toString(call.arguments())));
-        probes.after(
-                "broker.shard.ShardHost.goOffline",
-                (machine, call, result) -> world.check(
-                        machine.disk.hasFailed()
-                                || Probes.read(call.self(), "log", SharedLog.class)
-                                        .failedOnStore()
-                                || (isCorruptionInjected()
-                                        && Probes.read(call.self(), "log", SharedLog.class)
-                                                .stateIsCorrupt()),
-                        "only a faulty disk or store takes a shard offline",
-                        () -> machine + ": " + call.argument(Exception.class)));
+        probes.after("broker.shard.ShardHost.goOffline", (machine, call, result) -> {
+            SharedLog log = Probes.read(call.self(), "log", SharedLog.class);
+            int shardId = Probes.read(call.self(), "shardId", Integer.class);
+            world.check(
+                    machine.disk.hasFailed()
+                            || log.failedOnStore()
+                            || (machine.corruptShards.contains(shardId) && log.stateIsCorrupt()),
+                    "only a faulty disk or store takes a shard offline",
+                    () -> machine + ": " + call.argument(Exception.class));
+        });
+        // A snapshot copies corrupt files.
+        probes.after("broker.replication.SnapshotSource.opened", (machine, call, result) -> {
+            int shardId = call.argument(ShardImage.class).id();
+            if (machine.corruptShards.contains(shardId)) {
+                cluster.machine(call.argument(Integer.class)).corruptShards.add(shardId);
+            }
+        });
     }
 
-    /** Snapshots copy corrupt files. A log without a valid checkpoint also reports its deleted segments as lost. */
-    private boolean isCorruptionInjected() {
-        return cluster.machines.stream().anyMatch(machine -> machine.corrupted);
+    /** See {@link Copies#admit}. No client's oracle covers the topic of {@link UncleanElections}. */
+    private boolean admit(Machine machine, Copies.Loss loss) {
+        ClusterImage image = metadata.newest();
+        int expendable = image.topic(UncleanElections.TOPIC)
+                .map(topic -> image.shardOf(topic, 0).id())
+                .orElse(-1);
+        boolean admitted = image.shards().stream()
+                .allMatch(
+                        shard -> shard.id() == expendable || oracle(shard.id()).survives(shard, machine, loss));
+        if (admitted) {
+            image.shards().forEach(shard -> oracle(shard.id()).onStruck(shard, machine, loss));
+        }
+        boolean degraded =
+                image.shards().stream().anyMatch(shard -> !shard.isr().containsAll(shard.replicas()));
+        world.log((admitted ? "destroys " : "spares ") + loss + " of " + machine);
+        world.tally.count("data losses "
+                + (admitted ? "in a " + (degraded ? "degraded" : "healthy") + " cluster" : "omitted for a last copy"));
+        return admitted;
+    }
+
+    @Override
+    public void start() {
+        SimProcess.current().start("failovers", new FailoverOracle(cluster, metadata::newest)::watch);
     }
 
     @Override

@@ -9,16 +9,19 @@ import io.braid.log.SharedLog;
 import io.braid.log.table.EpochTable;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The committed log of one shard. Each epoch has one leader, so an epoch and an LSN identify an entry and all before it. */
 final class ShardOracle {
+    private final Cluster cluster;
     private final World world;
     private final boolean groupFlush;
     private final Map<Integer, SimProcess> leaders = new HashMap<>();
@@ -26,9 +29,13 @@ final class ShardOracle {
     /** The latest replica of each broker. After a crash, it shows the entries that the broker had until then. */
     private final Map<Integer, Replica> replicas = new TreeMap<>();
 
+    /** The LSN up to which a replica's entries have certainly survived a fault, until its log is opened again. */
+    private final Map<Integer, Long> survivingLsns = new HashMap<>();
+
     private EpochTable epochs = new EpochTable();
     private long commitLsn;
     private int uncleanEpoch = -1;
+    private int lostInEpoch = -1;
 
     private record Replica(SharedLog log, ShardReplica core, InSyncWithdrawal withdrawal) {
         @Override
@@ -39,6 +46,7 @@ final class ShardOracle {
     }
 
     ShardOracle(Cluster cluster) {
+        this.cluster = cluster;
         world = cluster.world;
         groupFlush = "group".equals(cluster.settings.get("flush"));
     }
@@ -46,12 +54,15 @@ final class ShardOracle {
     /** Called after a {@code ShardHost} has applied an assignment. */
     void onAssigned(Machine machine, Object host, ShardAssignment assignment) {
         ShardReplica core = Probes.read(host, "replica", ShardReplica.class);
-        replicas.put(
+        Replica previous = replicas.put(
                 machine.id,
                 new Replica(
                         Probes.read(host, "log", SharedLog.class),
                         core,
                         Probes.read(host, "withdrawal", InSyncWithdrawal.class)));
+        if (previous != null && previous.core != core) {
+            survivingLsns.remove(machine.id);
+        }
         if (!core.leads()) {
             return;
         }
@@ -84,9 +95,68 @@ final class ShardOracle {
         commitLsn = 0;
     }
 
+    /** Returns the number of committed entries that some replica would still have after a fault on one machine. */
+    private long survivingLsn(ShardImage shard, Machine struck, Copies.Loss loss) {
+        long best = 0;
+        for (int member : shard.replicas()) {
+            Replica replica = replicas.get(member);
+            if (replica != null && isUsable(shard, member, replica.log)) {
+                long lsn = Math.min(replica.log.nextLsn(), survivingLsns.getOrDefault(member, Long.MAX_VALUE));
+                lsn = Math.min(Math.min(lsn, commitLsn), member == struck.id ? survivor(replica, loss) : lsn);
+                while (lsn > best && !matches(replica.log, lsn)) {
+                    lsn--;
+                }
+                best = Math.max(best, lsn);
+            }
+        }
+        return best;
+    }
+
+    private boolean isUsable(ShardImage shard, int member, SharedLog log) {
+        return !cluster.machine(member).corruptShards.contains(shard.id()) && hasNoGap(log);
+    }
+
+    private static boolean hasNoGap(SharedLog log) {
+        return log.lostEntries().filter(lost -> lost.toLsn() > lost.fromLsn()).isEmpty();
+    }
+
+    private static long survivor(Replica replica, Copies.Loss loss) {
+        return loss == Copies.Loss.UNFLUSHED ? replica.log.flushedLsn() : 0;
+    }
+
+    /** Returns a replica that has all committed entries. */
+    Optional<Integer> completeReplica(ShardImage shard) {
+        return shard.replicas().stream()
+                .filter(id -> replicas.containsKey(id) && !survivingLsns.containsKey(id))
+                .filter(id -> hasNoGap(replicas.get(id).log) && matches(replicas.get(id).log, commitLsn))
+                .findFirst();
+    }
+
+    /** Returns whether all committed entries would survive a fault. */
+    boolean survives(ShardImage shard, Machine struck, Copies.Loss loss) {
+        return !shard.replicas().contains(struck.id) || survivingLsn(shard, struck, loss) == commitLsn;
+    }
+
+    /** Records a fault. If it may have destroyed a last copy, only the entries that another copy has must stay. */
+    void onStruck(ShardImage shard, Machine struck, Copies.Loss loss) {
+        if (!survives(shard, struck, loss)) {
+            world.tally.count("last copies destroyed");
+            commitLsn = survivingLsn(shard, struck, loss);
+            lostInEpoch = shard.leaderEpoch();
+        }
+        Replica replica = replicas.get(struck.id);
+        if (replica != null) {
+            survivingLsns.merge(struck.id, survivor(replica, loss), Math::min);
+        }
+    }
+
     /** Called when a replica has advanced its commit LSN. */
     void onCommit(Machine machine, ShardImage shard, SharedLog log, long lsn) {
-        if (replicas.get(machine.id).core.leaderEpoch() < uncleanEpoch) {
+        int leaderEpoch = replicas.get(machine.id).core.leaderEpoch();
+        if (leaderEpoch < uncleanEpoch
+                || (leaderEpoch <= lostInEpoch
+                        && lsn > commitLsn
+                        && !replicas.get(machine.id).core.leads())) {
             return;
         }
         Supplier<String> detail =
@@ -105,6 +175,9 @@ final class ShardOracle {
 
     /** Checks that every ISR member has all committed entries, unless it knows of a loss and refuses to lead. */
     void checkInSync(ShardImage shard) {
+        replicas.keySet().stream()
+                .filter(member -> !shard.replicas().contains(member))
+                .forEach(removed -> survivingLsns.put(removed, 0L));
         for (int member : shard.isr()) {
             Replica replica = replicas.get(member);
             world.check(

@@ -12,24 +12,25 @@ import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.topics.TopicClient;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Gives up committed records of one topic through unclean elections. Its replicas must still converge. */
+/** Gives up committed records of one topic through unclean elections, and through faults that destroy its last copy. */
 public final class UncleanElections implements Workload {
-    private static final String TOPIC = "lossy";
+    static final String TOPIC = "lossy";
 
     private final Cluster cluster;
     private final World world;
 
-    /** Another feature could store its records in the same pool. */
+    /** Some features could store their records in the same pool, or check the records of this topic. */
     private final boolean enabled;
 
     public UncleanElections(Cluster cluster) {
         this.cluster = cluster;
         world = cluster.world;
-        enabled = world.hasOnly("unclean-elections");
+        enabled = Stream.of("moves", "archive", "operators").noneMatch(world::has);
     }
 
     @Override
@@ -51,7 +52,7 @@ public final class UncleanElections implements Workload {
     @Override
     public List<Action> actions() {
         return enabled
-                ? List.of(new Outages(cluster).destructive("unclean election", 40, (any, random) -> elect(random)))
+                ? List.of(new Outages(cluster).exclusive("unclean election", 40, (any, random) -> elect(random)))
                 : List.of();
     }
 

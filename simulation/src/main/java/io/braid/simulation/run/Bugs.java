@@ -13,6 +13,7 @@ import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.views.ViewWorkload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The planted bugs of all features. */
 public final class Bugs {
@@ -35,7 +36,7 @@ public final class Bugs {
 
     /** Returns a bug by name, or throws IllegalArgumentException. */
     public static Bug named(String name) {
-        return all().stream()
+        return Stream.concat(all().stream(), Scenarios.ALL.stream().map(Scenario::regression))
                 .filter(bug -> bug.name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->

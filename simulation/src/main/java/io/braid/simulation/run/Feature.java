@@ -1,5 +1,6 @@
 package io.braid.simulation.run;
 
+import io.braid.simulation.applications.ApplicationWorkload;
 import io.braid.simulation.archive.ArchiveWorkload;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
@@ -27,8 +28,10 @@ import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.topics.RetentionWorkload;
 import io.braid.simulation.topics.TopicWorkload;
 import io.braid.simulation.views.ViewWorkload;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The features that a run combines, in the order in which they start. To add one, write a {@link Workload} and list it here. */
 public enum Feature {
@@ -95,14 +98,15 @@ public enum Feature {
      */
     PLACEMENT(PlacementWorkload::new),
     /**
-     * Only without other features: an outdated replica replaces a leader that has committed alone.
+     * An outdated replica replaces a leader that has committed alone, and faults destroy the last copy of that shard. It
+     * does nothing together with moves, the archive or operators.
      *
-     * <p>Checks: the replicas converge, and other shards lose nothing.
+     * <p>Checks: the replicas converge, a fault loses only entries that no replica still has, and other shards lose nothing.
      */
     UNCLEAN_ELECTIONS(UncleanElections::new),
     /**
-     * One or two log directories are slow, hanging, full, failing or replaced; nodes die during a change of a file;
-     * reads, indexes, checkpoints and state files are corrupt; flushed entries vanish.
+     * One or two log directories are slow, hanging, full, failing or replaced; a failed fsync drops dirty pages; nodes
+     * die during a change of a file; reads, indexes, checkpoints, state files and sealed records are corrupt; flushed entries vanish.
      *
      * <p>Checks: all other checks still hold; every replica is repaired, and every demotion ends.
      */
@@ -219,6 +223,16 @@ public enum Feature {
      * topics; conditional appends are linearizable; in the end, reads and appends succeed.
      */
     KEYS(KeyWorkload::new),
+    /**
+     * A generated application uses Braid's clients: names, patterns and wide topics on both sides of the scan threshold,
+     * {@code latest}, four ways to commit, seeks and listeners. Its topics are created, deleted, re-created and denied.
+     *
+     * <p>Checks: the group receives every record since its start, and none from before; no call blocks after the faults;
+     * commits and sends succeed; a commit stores a seek; a missing permission is reported.
+     */
+    APPLICATIONS(cluster -> new ApplicationWorkload(cluster, true)),
+    /** The application of the same seed uses kafka-clients, as far as its guarantees go. That validates the checks. */
+    KAFKA_APPLICATIONS(cluster -> new ApplicationWorkload(cluster, false)),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.
@@ -226,6 +240,11 @@ public enum Feature {
 
     Feature(Function<Cluster, Workload> workload) {
         this.workload = workload;
+    }
+
+    /** Returns the features of {@code all}. It omits {@link #APPLICATIONS}, which finds known faults of Braid's clients. */
+    static List<Feature> passing() {
+        return Stream.of(values()).filter(feature -> feature != APPLICATIONS).toList();
     }
 
     /** Returns the name on the command line. */

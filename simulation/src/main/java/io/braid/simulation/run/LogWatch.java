@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.braid.protocol.invariant.BrokenInvariantException;
 import io.braid.simulation.Violation;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class LogWatch extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final List<Class<?>> DEFECTS = List.of(
             Violation.class,
+            BrokenInvariantException.class,
             Error.class,
             NullPointerException.class,
             IndexOutOfBoundsException.class,

@@ -1,7 +1,6 @@
 package io.braid.simulation.run;
 
 import io.braid.simulation.Outcome;
-import io.braid.simulation.SeededRandom;
 import io.braid.simulation.Violation;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
@@ -12,29 +11,25 @@ import io.braid.simulation.faults.MachineFaults;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.records.RecordWorkload;
 import io.braid.simulation.replication.ReplicationChecks;
+import io.braid.simulation.run.ActionMix.Occurrence;
 import io.braid.simulation.topics.LogVerification;
 import io.netty.resolver.DefaultAddressResolverGroup;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** One run: the cluster starts, suffers faults and changes under load, and must then recover and keep all its promises. */
 final class Simulation {
-    /** The mean time between two occurrences of an action of weight 1. */
-    private static final long ACTION_INTERVAL_MS = 200_000;
-
     private static final long HEALED_WRITING_MS = 1_000;
 
     private final Plan plan;
     private final World world;
     private final Map<Integer, String> started = new TreeMap<>();
     private final List<String> running = new ArrayList<>();
-
-    private record Occurrence(int atMs, Action action, SeededRandom random) {}
 
     Simulation(Plan plan, Consumer<String> trace) {
         this.plan = plan;
@@ -45,6 +40,11 @@ final class Simulation {
 
     Outcome run() throws InterruptedException {
         Probes.clear();
+        // A node logs each of these only once per JVM.
+        Probes.around("io.braid.protocol.invariant.Invariants.expect", call -> {
+            world.check(call.argument(Boolean.class), call.argument(String.class), () -> "the node reports that");
+            return call.proceed();
+        });
         // These registrations with the JVM would outlive a killed process.
         Probes.skip("io.micrometer.core.instrument.binder.jvm.JvmGcMetrics.bindTo", null);
         Probes.skip("org.apache.ratis.metrics.impl.MetricRegistriesImpl.addReporterRegistration", null);
@@ -78,15 +78,26 @@ final class Simulation {
     private void phases() throws Exception {
         Cluster cluster = new Cluster(world, "node", (int) world.random("size").between(3, 4));
         Bugs.named(plan.bug()).plant().accept(cluster);
-        List<Workload> workloads = new ArrayList<>(
-                List.of(new MachineFaults(cluster), new ReplicationChecks(cluster), new RecordWorkload(cluster)));
+        Optional<Scenario> scenario = Optional.ofNullable(plan.scenario()).map(Scenarios::named);
+        Workload faults = new MachineFaults(cluster);
+        List<Workload> workloads =
+                new ArrayList<>(List.of(faults, new ReplicationChecks(cluster), new RecordWorkload(cluster)));
         plan.features().forEach(feature -> workloads.add(feature.workload.apply(cluster)));
         workloads.add(new LogVerification(cluster));
+        scenario.ifPresent(one -> cluster.set(one.settings()));
         cluster.start();
         for (Workload workload : workloads) {
             workload.start();
         }
-        act(workloads.stream().flatMap(workload -> workload.actions().stream()).toList());
+        List<Action> actions = workloads.stream()
+                .filter(workload -> workload != faults || scenario.isPresent() || !ActionMix.isCalm(world))
+                .flatMap(workload -> workload.actions().stream())
+                .toList();
+        if (scenario.isPresent()) {
+            scenario.get().steps().run(new Script(cluster, actions));
+        } else {
+            act(actions);
+        }
         world.log("the faults end");
         for (Workload workload : workloads) {
             workload.heal();
@@ -100,32 +111,23 @@ final class Simulation {
         for (Workload workload : workloads) {
             workload.verify();
         }
+        cluster.ledger.count(world.tally);
     }
 
-    /** Runs the actions. Each kind has its own schedule, so omitting a feature or an action does not move the others. */
     private void act(List<Action> actions) throws Exception {
         long lengthMs = (long) plan.steps() * Plan.STEP_MS;
-        List<Occurrence> schedule = new ArrayList<>();
-        for (Action action : actions) {
-            SeededRandom random = world.random("action " + action.name());
-            double meanMs = (double) ACTION_INTERVAL_MS / action.weight();
-            for (double atMs = 1 + meanMs * random.nextExponential();
-                    atMs < lengthMs;
-                    atMs += meanMs * random.nextExponential()) {
-                schedule.add(new Occurrence((int) atMs, action, random.split()));
-            }
-        }
-        schedule.removeIf(next -> plan.only() != null && !plan.only().contains(next.atMs));
-        schedule.sort(Comparator.comparingInt(Occurrence::atMs));
+        List<Occurrence> schedule = ActionMix.schedule(world, actions, lengthMs).stream()
+                .filter(next -> plan.only() == null || plan.only().contains(next.atMs()))
+                .toList();
         long startMs = world.nowMs();
         for (Occurrence next : schedule) {
-            Thread.sleep(Math.max(0, startMs + next.atMs - world.nowMs()));
-            String name = next.action.name();
-            world.log("action " + next.atMs + ": " + name);
-            started.merge(next.atMs, name, (first, second) -> first + ", " + second);
+            Thread.sleep(Math.max(0, startMs + next.atMs() - world.nowMs()));
+            String name = next.action().name();
+            world.log("action " + next.atMs() + ": " + name);
+            started.merge(next.atMs(), name, (first, second) -> first + ", " + second);
             running.add(name);
             SimProcess.current().start(name, () -> {
-                next.action.body().run(next.random);
+                next.action().body().run(next.random());
                 running.remove(name);
             });
         }

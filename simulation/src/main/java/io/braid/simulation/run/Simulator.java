@@ -12,9 +12,11 @@ import java.io.ObjectOutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.jar.JarEntry;
@@ -23,12 +25,12 @@ import java.util.jar.Manifest;
 
 /** Runs plans one at a time in a child JVM with the agent. Used by one thread. */
 public final class Simulator implements AutoCloseable {
-    /** Killed processes leak their pooled buffers, so a new JVM takes over after this many runs. */
-    private static final int RUNS_PER_JVM = 50;
 
     private static final List<String> OPTIONS = List.of(
             "-ea:io.braid...",
             "-Xmx2g",
+            // The optimizing compiler needs more CPU time for its first seeds than it saves in hundreds of others.
+            "-XX:TieredStopAtLevel=1",
             "-Xmn256m",
             "-XX:ReservedCodeCacheSize=240m", // also without the optimizing compiler
             "-XX:+UseSerialGC",
@@ -56,20 +58,11 @@ public final class Simulator implements AutoCloseable {
             "-Dio.netty.allocator.normalCacheSize=0",
             "-Dio.netty.recycler.maxCapacityPerThread=0");
 
-    private final List<String> options;
+    private final List<String> launcher = Pinning.nextCore();
     private Process worker;
     private ObjectOutputStream requests;
     private ObjectInputStream responses;
-    private int runs;
-
-    public Simulator(String... jvmOptions) {
-        options = List.of(jvmOptions);
-    }
-
-    /** Returns a simulator without the optimizing compiler, which would compete with a few runs for the processors. */
-    static Simulator forFewRuns() {
-        return new Simulator("-XX:TieredStopAtLevel=1");
-    }
+    private Duration endedWorkers = Duration.ZERO;
 
     public Outcome run(Plan plan) {
         return run(plan, null);
@@ -89,7 +82,7 @@ public final class Simulator implements AutoCloseable {
                 trace.accept(line);
             }
             boolean reusable = (Boolean) responses.readObject();
-            if (!reusable || ++runs % RUNS_PER_JVM == 0) {
+            if (!reusable) {
                 close();
             }
             return (Outcome) response;
@@ -107,16 +100,23 @@ public final class Simulator implements AutoCloseable {
         }
     }
 
+    /** Returns the CPU time of all JVMs so far, including their startup. */
+    public Duration cpuTime() {
+        return Optional.ofNullable(worker)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElse(Duration.ZERO)
+                .plus(endedWorkers);
+    }
+
     /** Returns whether the next run reuses the JVM of the last one. */
     boolean isWarm() {
         return worker != null;
     }
 
     private void start() throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        List<String> command = new ArrayList<>(launcher);
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
-        command.addAll(options);
         // Other agents, such as JaCoCo, must see the classes first.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*"))
@@ -153,6 +153,7 @@ public final class Simulator implements AutoCloseable {
     @Override
     public void close() {
         if (worker != null) {
+            endedWorkers = cpuTime();
             worker.toHandle().destroy();
             worker.onExit()
                     .completeOnTimeout(worker, 30, TimeUnit.SECONDS)

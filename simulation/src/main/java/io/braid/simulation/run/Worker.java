@@ -1,12 +1,13 @@
 package io.braid.simulation.run;
 
 import com.github.luben.zstd.Zstd;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
+import java.lang.management.MemoryMXBean;
 import net.jpountz.lz4.LZ4Factory;
 import org.xerial.snappy.Snappy;
 
@@ -44,12 +45,16 @@ public final class Worker {
         return simulation.hasEnded();
     }
 
-    /** Returns whether the objects that earlier runs leaked fill at most a quarter of the heap. */
+    /** Returns whether the objects and buffers that killed processes leaked fill at most a quarter of their memory. */
     private static boolean hasHeapForAnotherRun() {
-        System.gc();
         // The agent makes Runtime.maxMemory return the heap of a simulated process.
-        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        return heap.getUsed() <= heap.getMax() / 4;
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        long limit = memory.getHeapMemoryUsage().getMax() / 4;
+        if (memory.getHeapMemoryUsage().getUsed() > limit) {
+            System.gc();
+        }
+        return memory.getHeapMemoryUsage().getUsed() <= limit
+                && PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory() <= limit;
     }
 
     private static void send(ObjectOutputStream out, Object message) {

@@ -48,12 +48,12 @@ public final class CompactionWorkload implements Workload {
     public void start() throws Exception {
         Map<String, String> configs =
                 new TreeMap<>(Map.of("max.compaction.lag.ms", Long.toString(variants.between(2_000, 4_000))));
-        cluster.createSharedTopic(SHARED, 2, configs).allowDeletion(this::mayBeReplaced);
+        cluster.createSharedTopic(SHARED, 2, configs).allowCompaction(this::mayBeReplaced);
         client.set(SHARED + "*", "cleanup.policy", variants.pick(List.of("compact", "compact,delete")));
         configs.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "1000"));
         table = cluster.ledger.add(TABLE, client.create(TABLE, 4, configs).partitionCount());
         writer = new TopicWriter(cluster, "table-writer").keepWriting(List.of(table));
-        table.allowDeletion(write -> writer.isTombstone(write) || mayBeReplaced(write));
+        table.allowCompaction(write -> writer.isTombstone(write) || mayBeReplaced(write));
     }
 
     /** Returns whether the key may have a later committed record. */
@@ -64,13 +64,18 @@ public final class CompactionWorkload implements Workload {
             if (other.topic == write.topic
                     && other.key.equals(write.key)
                     && other != write
-                    && (other.offset() < 0 || other.offset() > write.offset())
+                    && (other.offset() < 0 ? mayFollow(other, write) : other.offset() > write.offset())
                     && (other.decision.get() == Write.Decision.COMMITTED
                             || other.decision.get() == Write.Decision.UNKNOWN)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns whether a record without a known offset may be stored after another. */
+    private static boolean mayFollow(Write unknown, Write write) {
+        return !unknown.isRejected() && (!unknown.writer.equals(write.writer) || unknown.id > write.id);
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ public final class RetentionWorkload implements Workload {
     private final World world;
     private final TopicClient client;
     private final Map<TopicPartition, Long> confirmedStarts = new LinkedHashMap<>();
-    private final Map<Integer, Long> expiredBelow = new HashMap<>();
     private TopicHistory expiring;
     // The lowest settings so far, because a broker may not have seen a later one yet.
     private long shortestMs;
@@ -62,7 +60,7 @@ public final class RetentionWorkload implements Workload {
                         Long.toString(shortestMs),
                         "segment.ms",
                         Long.toString(random.between(1, 3_000))));
-        expiring.allowDeletion(write -> write.offset() < expiredBelow.getOrDefault(write.partition, -1L));
+        expiring.mayExpire = this::mayExpire;
     }
 
     /** Checks a leader's decision, so that readers are excused only from the records that were in fact deleted. */
@@ -82,7 +80,7 @@ public final class RetentionWorkload implements Workload {
                 expiring.stored(partition).headMap(advance.newLogStart()).values()) {
             world.check(!write.isOwed() || mayExpire(write), "retention deletes only expired records", write::toString);
         }
-        expiredBelow.merge(partition, advance.newLogStart(), Math::max);
+        expiring.allowLogStart(partition, advance.newLogStart());
         world.tally.count("log starts advanced by retention");
     }
 
@@ -129,7 +127,7 @@ public final class RetentionWorkload implements Workload {
     }
 
     private void deleteRecords(TopicHistory topic, int index, long below) throws InterruptedException {
-        topic.allowDeletion(write -> write.partition == index && write.offset() < below);
+        topic.allowLogStart(index, below);
         TopicPartition partition = new TopicPartition(topic.name, index);
         if (cluster.changes().deleteRecords(partition, below)) {
             confirmedStarts.merge(partition, below, Math::max);

@@ -68,7 +68,7 @@ public final class TopicWriter {
     }
 
     /** Returns the value by which the ledger knows a record. */
-    static String valueOf(ConsumerRecord<String, String> record) {
+    public static String valueOf(ConsumerRecord<String, String> record) {
         return record.value() != null
                 ? record.value()
                 : new String(record.headers().lastHeader(TOMBSTONE).value(), UTF_8);

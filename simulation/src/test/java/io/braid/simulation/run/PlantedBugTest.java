@@ -19,7 +19,7 @@ class PlantedBugTest {
         bugs.remove(Bug.NONE);
         Queue<String> missed = new ConcurrentLinkedQueue<>();
         IntStream.range(0, JVMS).parallel().forEach(jvm -> {
-            try (Simulator simulator = Simulator.forFewRuns()) {
+            try (Simulator simulator = new Simulator()) {
                 for (Bug bug; (bug = bugs.poll()) != null; ) {
                     if (!isCaught(simulator, bug)) {
                         missed.add(bug.name());

@@ -1,0 +1,115 @@
+package io.braid.simulation.run;
+
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.disk.SimDisk;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The faults that seeds or users have found. When you fix a failing seed, add its shortest form here. */
+public final class Scenarios {
+    private static final String LAZY_FLUSH = "flush=replicated log.flush.interval.ms=60000";
+
+    public static final List<Scenario> ALL = List.of(
+            new Scenario(
+                    "remounted-volume",
+                    1,
+                    "none",
+                    LAZY_FLUSH,
+                    script -> {
+                        script.write();
+                        Machine leader = script.leader();
+                        script.cluster().machines.forEach(Machine::kill);
+                        leader.loseCache(0);
+                        script.cluster().machines.forEach(Machine::start);
+                    },
+                    cluster -> Probes.skip("io.braid.log.SharedLog.unreachedEntries", Optional.empty())),
+            new Scenario(
+                    "failed-fsync",
+                    1,
+                    "none",
+                    "flush=replicated",
+                    script -> {
+                        script.write();
+                        Machine machine = script.leader();
+                        machine.disk.strikeAfter(0, SimDisk.Fault.FAIL_FSYNC);
+                        script.cluster().world.await("an fsync", machine.disk::hasFailed);
+                        machine.kill();
+                        machine.start();
+                        script.awaitHealth();
+                    },
+                    cluster -> Probes.skip("io.braid.log.segment.SegmentFile.rewrite", null)),
+            new Scenario(
+                    "power-loss-before-recovery-elections",
+                    6002,
+                    "empty-topics,operators",
+                    "flush=group",
+                    script -> {
+                        script.write();
+                        script.cluster().machines.forEach(machine -> machine.host.resetConnections(1));
+                        script.cluster().machines.forEach(Machine::losePower);
+                        script.cluster().machines.forEach(Machine::start);
+                        script.await("metadata.version raised");
+                        script.await("recovery elections");
+                    },
+                    cluster -> Probes.skip("io.braid.broker.shard.replica.LogComparison.isDue", false)),
+            new Scenario(
+                    "registration-at-full-controllers",
+                    1,
+                    "none",
+                    "",
+                    script -> {
+                        Machine broker = script.cluster().machine(4);
+                        List<Machine> controllers = script.cluster().machines.subList(0, 3);
+                        broker.stop();
+                        // The first shortage makes each controller release its reserve.
+                        for (int round = 0; round < 3; round++) {
+                            controllers.forEach(machine -> machine.disk.fill(0));
+                            script.pause(1_200);
+                        }
+                        broker.start();
+                        script.pause(2_000);
+                        controllers.forEach(machine -> machine.disk.heal());
+                    },
+                    cluster -> Probes.around(
+                            "io.braid.quorum.BrokerSession.isPermanentRejection",
+                            call -> call.argument(Errors.class) == Errors.KAFKA_STORAGE_ERROR
+                                    || (Boolean) call.proceed())),
+            new Scenario(
+                    "dead-leader",
+                    1,
+                    "none",
+                    "",
+                    script -> {
+                        script.pause(10_000);
+                        Machine leader = script.leader();
+                        leader.host.powerOff();
+                        leader.kill();
+                        script.pause(8_000);
+                        leader.start();
+                    },
+                    cluster -> cluster.set("broker.session.timeout.ms=20000")),
+            new Scenario(
+                    "read-by-key-from-a-replaced-leader",
+                    30,
+                    "keys",
+                    "",
+                    script -> script.repeatUntil(
+                            "key reads from isolated leaders: NOT_LEADER_OR_FOLLOWER", "read from an isolated leader"),
+                    cluster -> Probes.around(
+                            "io.braid.broker.keyread.LeaderProof.confirm",
+                            call -> CompletableFuture.completedFuture(true))));
+
+    private Scenarios() {}
+
+    /** Returns a scenario by name, or throws IllegalArgumentException. */
+    public static Scenario named(String name) {
+        return ALL.stream()
+                .filter(scenario -> scenario.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "unknown scenario '" + name + "'; use --scenario list to see the names"));
+    }
+}
