@@ -78,7 +78,7 @@ class LiveMetricsTest {
             Map.entry(CoordinatorMemory.class, TestCoordinatorMemory.exhausted()),
             Map.entry(OffsetStorage.class, TestOffsetStorage.inUse()),
             Map.entry(StateBudget.class, budgetInUse()),
-            Map.entry(StateCounters.class, new StateCounters(one(), one(), one(), one(), one())),
+            Map.entry(StateCounters.class, new StateCounters(one(), one(), one(), one(), one(), one())),
             Map.entry(OpenTransactionLimit.class, new OpenTransactionLimit()),
             Map.entry(LongSupplier.class, (LongSupplier) () -> 7),
             Map.entry(TelemetryMetrics.Exposition.class, (TelemetryMetrics.Exposition) writer -> {}),
