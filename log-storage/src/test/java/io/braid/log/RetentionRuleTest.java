@@ -76,6 +76,22 @@ class RetentionRuleTest {
         assertThat(logStart(0)).as("after a restart").isEqualTo(logStart);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 1", "2, 2"})
+    void logStartStaysBeforeAGapThatCompactionHasLeft(int expired, long logStart) throws IOException {
+        for (int i = 0; i < expired; i++) {
+            append(0, log.nowMs - 3 * DAY_MS, 10);
+        }
+        ByteBuffer retained = Batches.of(39, 0, new SimpleRecord(log.nowMs, null, new byte[10]));
+        EntryBatch entries = new EntryBatch();
+        entries.addBatch(log.row(0), 0, retained);
+        log.append(entries);
+
+        retain(log.log.retentionScan(), new Retention(DAY_MS, -1, 1000, 1 << 20));
+
+        assertThat(logStart(0)).isEqualTo(logStart);
+    }
+
     @Test
     void backfillTransactionIsRetainedUntilItsMarkerExpires() throws IOException {
         appendInTransaction(log.nowMs - 3 * DAY_MS);

@@ -42,7 +42,19 @@ final class RetentionRule {
         if (retention.endsBySize() && (start > 0 || state.sizeBytes() > retention.bytes())) {
             start = bySize(start);
         }
-        return retention.endsByTime() && start < state.nextOffset() ? byTime(start, nowMs - retention.ms()) : start;
+        if (retention.endsByTime() && start < state.nextOffset()) {
+            start = byTime(start, nowMs - retention.ms());
+        }
+        return start > state.logStartOffset() && start < state.nextOffset() ? afterLastExpired(start) : start;
+    }
+
+    /**
+     * Keeps the gap that compaction has left before the first retained batch. A consumer whose position is in that gap has
+     * missed nothing, but would be out of range, and {@code auto.offset.reset=latest} would skip the retained records.
+     */
+    private long afterLastExpired(long start) throws IOException {
+        long end = batches.floor(start - 1).map(last -> last.lastOffset() + 1).orElse(0L);
+        return Math.max(state.logStartOffset(), Math.min(start, end));
     }
 
     /** Applies {@code retention.ms}: timestamps below {@code cutoffMs} have expired. */
