@@ -1,5 +1,7 @@
 package io.braid.protocol.network;
 
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Promise;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -164,6 +166,7 @@ public final class ProtocolServer implements AutoCloseable {
         sweep.cancel(false);
         config.connections().servers().remove(this);
         acceptor.close().awaitUninterruptibly();
+        awaitNextSelect(timeout);
         for (Channel channel : connections) {
             onLoopOf(channel, () -> connectionOf(channel).ifPresent(ServerConnection::closeGracefully));
         }
@@ -173,6 +176,19 @@ public final class ProtocolServer implements AutoCloseable {
                     config.listener(),
                     connections.size());
             connections.close().awaitUninterruptibly();
+        }
+    }
+
+    /** The JDK releases the port of a closed channel only when its selector selects again. */
+    private void awaitNextSelect(Duration timeout) {
+        EventLoop loop = acceptor.eventLoop();
+        Promise<Void> selected = loop.newPromise();
+        // A task that the loop itself schedules runs in its next iteration.
+        onLoopOf(acceptor, () -> {
+            var unused = loop.schedule(() -> selected.setSuccess(null), 0, TimeUnit.NANOSECONDS);
+        });
+        if (!loop.isShuttingDown()) {
+            selected.awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 

@@ -3,6 +3,7 @@ package io.braid.protocol.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.ConnectException;
 import io.braid.protocol.Frames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -326,6 +327,25 @@ class ProtocolServerTest {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    @Test
+    void portIsFreeWhenCloseReturnsAlthoughTheEventLoopContinues() throws Exception {
+        try (TestServer other = new TestServer(TestRequests::respondImmediately)) {
+            for (int round = 0; round < 200; round++) {
+                ProtocolServer server = ProtocolServer.bind(
+                        ServerConfig.of("X", "127.0.0.1", 0),
+                        Frames.everything(),
+                        other.group,
+                        TestRequests::respondImmediately,
+                        NetworkListener.NONE);
+                InetSocketAddress address = server.localAddress();
+                try (Socket client = new Socket()) {
+                    server.close();
+                    assertThatThrownBy(() -> client.connect(address)).isInstanceOf(ConnectException.class);
+                }
+            }
         }
     }
 
