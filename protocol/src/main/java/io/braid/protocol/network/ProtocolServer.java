@@ -1,7 +1,5 @@
 package io.braid.protocol.network;
 
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Promise;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -11,12 +9,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -40,6 +40,7 @@ final class GroupProgress {
     }
 
     private void onReset(TopicPartition partition, long offset) {
+        cluster.world.log("resets " + partition + " to " + offset);
         if (SimProcess.current().name().startsWith(GroupMember.PREFIX)
                 && cluster.ledger.shared().stream()
                         .anyMatch(topic ->
@@ -54,7 +55,10 @@ final class GroupProgress {
         Write write = reader.onRecord(topic, index, offset, value);
         long from = Math.min(offset, checked.getOrDefault(partition, 0L));
         for (Write earlier : write.topic.stored(index).subMap(from, offset).values()) {
-            cluster.world.check(!isMissing(earlier), "a group skips no record", () -> "the group skipped " + earlier);
+            cluster.world.check(
+                    !isMissing(earlier),
+                    "a group skips no record",
+                    () -> "the group skipped " + earlier + " before " + write);
         }
         checked.merge(partition, offset, Math::max);
     }

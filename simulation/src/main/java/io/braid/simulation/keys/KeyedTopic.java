@@ -115,7 +115,10 @@ final class KeyedTopic {
         write.offset = offset;
         check(!write.rejected, "a rejected record is not stored", write::toString);
         KeyedWrite other = byLocation.put(List.of(partition, offset), write);
-        check(other == null || other == write, "committed records never change", () -> write + " replaced " + other);
+        check(
+                other == null || other.equals(write),
+                "committed records never change",
+                () -> write + " replaced " + other);
     }
 
     /** A record that a scan or a read by key has returned. */

@@ -98,9 +98,8 @@ public final class Scenarios {
                     "",
                     script -> script.repeatUntil(
                             "key reads from isolated leaders: NOT_LEADER_OR_FOLLOWER", "read from an isolated leader"),
-                    cluster -> Probes.around(
-                            "io.braid.broker.keyread.LeaderProof.confirm",
-                            call -> CompletableFuture.completedFuture(true))));
+                    cluster -> Probes.skip(
+                            "io.braid.broker.keyread.LeaderProof.confirm", CompletableFuture.completedFuture(true))));
 
     private Scenarios() {}
 

@@ -63,7 +63,7 @@ public final class CompactionWorkload implements Workload {
             Write other = writes.get(id);
             if (other.topic == write.topic
                     && other.key.equals(write.key)
-                    && other != write
+                    && other.id != write.id
                     && (other.offset() < 0 ? mayFollow(other, write) : other.offset() > write.offset())
                     && (other.decision.get() == Write.Decision.COMMITTED
                             || other.decision.get() == Write.Decision.UNKNOWN)) {
