@@ -4,6 +4,7 @@ import io.braid.broker.component.Component;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.http.cluster.RecentTraffic;
 import io.braid.broker.keyread.LastRecordSearch;
@@ -133,7 +134,8 @@ final class DataRole implements Component {
         table.kafka(ApiKeys.PRODUCE, produce)
                 .kafka(ApiKeys.FETCH, fetch)
                 .kafka(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(lookup))
-                .kafka(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(lookup))
+                .kafka(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(lookup, shardId -> node.shards()
+                        .confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS)))
                 .kafka(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(lookup))
                 .kafka(
                         ApiKeys.DELETE_RECORDS,

@@ -6,7 +6,11 @@ import io.braid.log.read.EpochEnd;
 import io.braid.protocol.network.RequestContext;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
@@ -24,7 +28,11 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
 
     private final PartitionLookup lookup;
 
-    public OffsetForLeaderEpochHandler(PartitionLookup lookup) {
+    private final IntFunction<CompletableFuture<Boolean>> confirmLeader;
+
+    /** @param confirmLeader returns whether the followers of a shard confirm that this broker still leads it */
+    public OffsetForLeaderEpochHandler(PartitionLookup lookup, IntFunction<CompletableFuture<Boolean>> confirmLeader) {
+        this.confirmLeader = confirmLeader;
         this.lookup = lookup;
     }
 
@@ -39,7 +47,32 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler {
             }
         }
         lookup.snapshot(
-                requested, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> ctx.reply(response(requested))));
+                requested, Caller.of(ctx), AclOperation.DESCRIBE, ctx.confined(() -> confirmAndReply(ctx, requested)));
+    }
+
+    /**
+     * A client with a later epoch than this leader's may have read from a successor that this broker does not know yet.
+     * It resets its position if the epoch is undefined, so the followers must first confirm this leader.
+     */
+    private void confirmAndReply(RequestContext ctx, List<PartitionLookup.RequestedPartition<Integer>> requested) {
+        List<PartitionLookup.RequestedPartition<Integer>> ahead = requested.stream()
+                .filter(a -> a.error == Errors.NONE && a.snapshot.leads() && a.request > a.snapshot.leaderEpoch())
+                .toList();
+        Map<Integer, CompletableFuture<Boolean>> confirmed = new HashMap<>();
+        ahead.forEach(a -> confirmed.computeIfAbsent(a.shardId(), confirmLeader::apply));
+        Runnable reply = ctx.confined(() -> {
+            ahead.stream()
+                    .filter(a -> !confirmed.get(a.shardId()).join())
+                    .forEach(a -> a.error = Errors.NOT_LEADER_OR_FOLLOWER);
+            ctx.reply(response(requested));
+        });
+        if (ahead.isEmpty()) {
+            reply.run();
+        } else {
+            // The response may read from the disk, which a shard thread must not do.
+            var unused = CompletableFuture.allOf(confirmed.values().toArray(CompletableFuture<?>[]::new))
+                    .thenRunAsync(reply, lookup.readers());
+        }
     }
 
     private static OffsetForLeaderEpochResponseData response(

@@ -180,4 +180,9 @@ public final class PartitionLookup {
             a.error = a.snapshot == null ? Errors.NOT_LEADER_OR_FOLLOWER : a.snapshot.error();
         }
     }
+
+    /** Returns the threads that may read from the disk. */
+    Executor readers() {
+        return readers;
+    }
 }
