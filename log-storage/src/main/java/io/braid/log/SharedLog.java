@@ -501,6 +501,15 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
+     * Returns whether the files can restore the state at an LSN. They cannot if segments were deleted or rewritten, and
+     * every checkpoint is later. The commit LSN rules that out, but a reopened log does not know it.
+     */
+    public boolean canReplayTo(long lsn) {
+        long oldestLsn = checkpoints.oldestLsn();
+        return startLsn() == 0 || (oldestLsn >= 0 && oldestLsn <= lsn);
+    }
+
+    /**
      * Removes all entries starting at {@code lsn}. Appends a truncation entry to a new segment and blocks for its
      * fsync.
      *

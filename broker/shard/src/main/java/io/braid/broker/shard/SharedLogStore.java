@@ -74,6 +74,11 @@ final class SharedLogStore implements ShardStore {
     }
 
     @Override
+    public boolean canReplayTo(long lsn) {
+        return log.canReplayTo(lsn);
+    }
+
+    @Override
     public long archiveAppliedLsn() {
         return log.archive().appliedLsn();
     }

@@ -745,7 +745,7 @@ public final class ShardReplica {
         if (lsn >= store.nextLsn()) {
             return false;
         }
-        if (lsn < Math.max(commit.commitLsn(), store.archiveAppliedLsn())) {
+        if (lsn < Math.max(commit.commitLsn(), store.archiveAppliedLsn()) || !store.canReplayTo(lsn)) {
             follower.onBeyondRepair();
             return false;
         }

@@ -63,6 +63,11 @@ public interface ShardStore {
         return 0;
     }
 
+    /** See {@link io.braid.log.SharedLog#canReplayTo}. */
+    default boolean canReplayTo(long lsn) {
+        return true;
+    }
+
     /** Returns the LSN of the next entry. */
     long nextLsn();
 

@@ -146,6 +146,25 @@ class FollowingReplicaTest {
     }
 
     @Test
+    void followerCopiesTheLogIfItCannotReplayToThePointOfDivergence() throws Exception {
+        assign(1, 5, 1, 2);
+        f.write(first, TestBatches.plain(0, 3, 0));
+        follow();
+        store.oldestReplayableLsn = store.nextLsn();
+        ShardReplica usurper = ReplicaFixture.replica(1, new MemoryStore());
+        ShardAssignment unclean = f.assignment(1, 6, 1);
+        usurper.assign(unclean, f.nowMs);
+        second.assign(unclean, f.nowMs);
+        f.write(usurper, TestBatches.plain(0, 1, 0));
+
+        second.apply(f.request(usurper, second.position().fetch(2, 12, 1)), f.nowMs);
+
+        assertThat(second.commitLsn()).isZero();
+        assertThat(store.nextLsn()).isEqualTo(2);
+        assertThat(second.position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
     void mismatchedResponsesAreDropped() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 1, 0));

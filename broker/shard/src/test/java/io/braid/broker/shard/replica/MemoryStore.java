@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 
 /** An in-memory log. {@link #loseUnforced} discards the unflushed entries. */
 public final class MemoryStore implements ShardStore {
+    long oldestReplayableLsn;
     /** A stored entry. */
     record Entry(
             long lsn,
@@ -303,5 +304,10 @@ public final class MemoryStore implements ShardStore {
         byte[] copy = new byte[buffer.remaining()];
         buffer.duplicate().get(copy);
         return copy;
+    }
+
+    @Override
+    public boolean canReplayTo(long lsn) {
+        return lsn >= oldestReplayableLsn;
     }
 }
