@@ -1,11 +1,15 @@
 package io.braid.simulation.run;
 
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.disk.SimDisk;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The faults that seeds or users have found. When you fix a failing seed, add its shortest form here. */
@@ -78,6 +82,14 @@ public final class Scenarios {
                             call -> call.argument(Errors.class) == Errors.KAFKA_STORAGE_ERROR
                                     || (Boolean) call.proceed())),
             new Scenario(
+                    "later-epoch-at-an-isolated-leader",
+                    1,
+                    "none",
+                    "",
+                    Scenarios::askIsolatedLeaderForLaterEpoch,
+                    cluster -> Probes.skip(
+                            "io.braid.broker.shard.Shards.confirmLeader", CompletableFuture.completedFuture(true))),
+            new Scenario(
                     "dead-leader",
                     1,
                     "none",
@@ -102,6 +114,29 @@ public final class Scenarios {
                             "io.braid.broker.keyread.LeaderProof.confirm", CompletableFuture.completedFuture(true))));
 
     private Scenarios() {}
+
+    /** A consumer that has read from a later leader validates its position after it has received outdated metadata. */
+    private static void askIsolatedLeaderForLaterEpoch(Script script) throws Exception {
+        script.write();
+        Cluster cluster = script.cluster();
+        Machine leader = script.leader();
+        Runnable reconnect = cluster.world.network.cut(
+                (from, to) -> to == leader.host && cluster.machines.stream().anyMatch(peer -> peer.host == from));
+        var request = new OffsetForLeaderEpochRequestData();
+        request.topics()
+                .add(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
+                        .setTopic("app.main")
+                        .setPartitions(List.of(new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
+                                .setLeaderEpoch(script.shard().leaderEpoch() + 1))));
+        var response = new Requests()
+                .send(leader, request, OffsetForLeaderEpochResponseData.class)
+                .orElseThrow();
+        cluster.world.check(
+                response.topics().find("app.main").partitions().get(0).errorCode() != Errors.NONE.code(),
+                "a replaced leader resets no position",
+                response::toString);
+        reconnect.run();
+    }
 
     /** Returns a scenario by name, or throws IllegalArgumentException. */
     public static Scenario named(String name) {
