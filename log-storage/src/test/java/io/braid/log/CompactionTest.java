@@ -68,6 +68,27 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
+    void newestSegmentDeletedWithACompactedOneIsNotReportedAsLost() {
+        log.config = LogFixture.SMALL; // only the shutdown writes a checkpoint
+        log.reopen();
+        log.append(0, 1, 10);
+        log.log.rollActive();
+        append(0, record("a", "1"), record("a", "2"));
+        compact();
+        EntryBatch entries = new EntryBatch();
+        entries.addTopicDeleted(COMPACTED, 1, 0);
+        log.append(entries);
+        log.reopen();
+        log.log.onCommitted(log.log.nextLsn());
+        log.maintain();
+        assertThat(log.events.deleted).hasSize(3);
+
+        log.reopen();
+
+        assertThat(log.log.lostEntries()).isEmpty();
+    }
+
+    @Test
     void absorbedRunIsKeptForAPartitionThatALimitStopped() throws IOException {
         append(0, record("a", "1"));
         compact();

@@ -495,7 +495,7 @@ public final class Merger {
      */
     public void removeFromManifest(List<Segment> dead, boolean newest) throws IOException {
         List<Integer> removed = dead.stream().map(Segment::ordinal).toList();
-        long endLsn = newest ? dead.get(dead.size() - 1).endLsn() : 0;
+        long endLsn = newest ? dead.stream().mapToLong(Segment::endLsn).max().orElseThrow() : 0;
         manifest.change(now -> now.without(removed).gone(endLsn));
     }
 
