@@ -1,5 +1,6 @@
 package io.braid.simulation.run;
 
+import io.braid.broker.transaction.Joined;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
@@ -8,9 +9,15 @@ import io.braid.simulation.disk.SimDisk;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** The faults that seeds or users have found. When you fix a failing seed, add its shortest form here. */
 public final class Scenarios {
@@ -90,6 +97,15 @@ public final class Scenarios {
                     cluster -> Probes.skip(
                             "io.braid.broker.shard.Shards.confirmLeader", CompletableFuture.completedFuture(true))),
             new Scenario(
+                    "transactional-write-before-the-state-topic",
+                    1,
+                    "none",
+                    "",
+                    Scenarios::writeTransactionWithoutStateTopic,
+                    cluster -> Probes.skip(
+                            "io.braid.broker.transaction.coordinator.TransactionService.join",
+                            CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_PRODUCER_ID_MAPPING)))),
+            new Scenario(
                     "dead-leader",
                     1,
                     "none",
@@ -136,6 +152,35 @@ public final class Scenarios {
                 "a replaced leader resets no position",
                 response::toString);
         reconnect.run();
+    }
+
+    /** A broker whose metadata lacks the transaction state topic receives the first batch of a transaction. */
+    private static void writeTransactionWithoutStateTopic(Script script) throws Exception {
+        script.write();
+        var batch = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, 1_000_000, (short) 0, 0, new SimpleRecord(new byte[1]));
+        var request = new ProduceRequestData()
+                .setTransactionalId("first")
+                .setAcks((short) -1)
+                .setTimeoutMs(3_000);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName("app.main")
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(batch))));
+        var response = (ProduceResponseData)
+                new Requests().send(script.leader(), 9092, request, (short) 12).orElseThrow();
+        short error = response.responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .get(0)
+                .errorCode();
+        script.cluster()
+                .world
+                .check(
+                        Errors.forCode(error).exception() instanceof RetriableException,
+                        "a transaction fails only for a cause",
+                        response::toString);
     }
 
     /** Returns a scenario by name, or throws IllegalArgumentException. */

@@ -178,7 +178,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         ClusterImage image = node.metadata().image();
         Optional<TopicImage> topic = image.topic(TOPIC);
         if (topic.isEmpty()) {
-            return CompletableFuture.completedFuture(Joined.failed(Errors.INVALID_PRODUCER_ID_MAPPING));
+            // The topic may be newer than this broker's metadata, so the error must be retriable.
+            return CompletableFuture.completedFuture(Joined.failed(Errors.COORDINATOR_NOT_AVAILABLE));
         }
         int partition = CoordinatorTopic.partitionOf(request.transactionalId(), topic.get());
         int leader = image.shardOf(topic.get(), partition).leader();
