@@ -143,6 +143,18 @@ public final class MetadataVersion {
     /** From this level on, topics can have a key index, whose files a snapshot copy includes. */
     public static final short KEY_INDEX = 16;
 
+    /** From this level on, a group stores the user whose permissions and quotas apply to its dead letters. */
+    public static final short DEAD_LETTER_OWNERS = 16;
+
+    /** From this level on, a new password revokes the user's other credential, and a deletion revokes the user's tokens. */
+    public static final short CREDENTIAL_REVOCATION = 16;
+
+    /** From this level on, a schema version can be soft-deleted although other schemas refer to it. */
+    public static final short FORCED_SCHEMA_DELETION = 16;
+
+    /** From this level on, brokers can encrypt the credentials of mirror links. */
+    public static final short ENCRYPTED_LINKS = 16;
+
     /** The latest level that this release supports. */
     public static final short LATEST = STAGED_RESTORES;
 
