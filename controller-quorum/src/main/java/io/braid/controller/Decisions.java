@@ -1,8 +1,11 @@
 package io.braid.controller;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.CreationStamps;
 import io.braid.image.MetadataRecord;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Dispatches commands to decisions, which are pure functions of the command, the image and the Raft index. */
@@ -11,7 +14,27 @@ final class Decisions {
 
     static Decision decide(Command command, ClusterImage image, long index) {
         Decision covered = ViewShards.follow(decideAlone(command, image, index), image);
-        return QueueStateShards.follow(ViewReplicas.follow(covered, image), image);
+        return stampAdditions(QueueStateShards.follow(ViewReplicas.follow(covered, image), image), image);
+    }
+
+    /** No command both adds partitions to a topic and changes its configs. */
+    private static Decision stampAdditions(Decision decision, ClusterImage image) {
+        List<MetadataRecord> stamps = new ArrayList<>();
+        for (MetadataRecord record : decision.records()) {
+            if (record instanceof MetadataRecord.PartitionsAdded added
+                    && image.metadataVersion() >= MetadataVersion.GROUP_STARTS) {
+                image.topic(added.topicId())
+                        .filter(topic -> !topic.internal())
+                        .ifPresent(topic -> stamps.add(new MetadataRecord.TopicConfigsChanged(
+                                topic.id(), CreationStamps.withAddition(topic, image))));
+            }
+        }
+        return stamps.isEmpty()
+                ? decision
+                : new Decision(
+                        Stream.concat(decision.records().stream(), stamps.stream())
+                                .toList(),
+                        decision.result());
     }
 
     static Decision decideAlone(Command command, ClusterImage image, long index) {

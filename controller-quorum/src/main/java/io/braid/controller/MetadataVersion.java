@@ -143,6 +143,9 @@ public final class MetadataVersion {
     /** From this level on, topics can have a key index, whose files a snapshot copy includes. */
     public static final short KEY_INDEX = 16;
 
+    /** From this level on, the metadata records when partitions were created, and groups and wide queues store when they started. */
+    public static final short GROUP_STARTS = 16;
+
     /** From this level on, a group stores the user whose permissions and quotas apply to its dead letters. */
     public static final short DEAD_LETTER_OWNERS = 16;
 

@@ -3,6 +3,7 @@ package io.braid.controller;
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.CreationStamps;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.Placement;
@@ -72,7 +73,8 @@ final class TopicCreation {
     }
 
     Decision decide() {
-        return decide(this::create);
+        boolean stamps = image.metadataVersion() >= MetadataVersion.GROUP_STARTS;
+        return decide(topic -> create(stamps ? topic.withId(CreationStamps.stamped(topic.id(), image)) : topic));
     }
 
     /** Creates the topics as copies that a link maintains. */
@@ -169,7 +171,8 @@ final class TopicCreation {
         limits = limits.used(topic.name(), 1, topic.partitionCount());
         namesTaken.put(normal(topic.name()), topic.name());
         idsTaken.add(topic.id());
-        Configs configs = mirror == null ? topic.configs() : PlacementEpochs.ofCopy(topic.configs());
+        Configs configs = CreationStamps.withoutAdditions(
+                mirror == null ? topic.configs() : PlacementEpochs.ofCopy(topic.configs()));
         TopicImage created = new TopicImage(
                         topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, configs)
                 .withMirror(mirror);

@@ -181,7 +181,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
             }
             CreatableTopicResult result = new CreatableTopicResult()
                     .setName(topic.name())
-                    .setTopicId(topic.id())
+                    .setTopicId(item.id())
                     .setErrorMessage(null);
             if (!authorizer.quietly().allowsOnTopic(caller, AclOperation.DESCRIBE_CONFIGS, topic.name())) {
                 result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());

@@ -14,16 +14,19 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Identifies the partitions that were added to a topic after a group started to read it. Until the group commits in such
+ * Identifies the partitions that were created after a group started. Until the group commits in such
  * a partition, OffsetFetch returns offset 0, because a consumer with {@code auto.offset.reset=latest} would skip the records
- * that arrive before it discovers the partition. Owned by the core's thread.
+ * that arrive before it discovers the partition.
+ *
+ * <p>{@link GroupStarts} decides, unless the group has a {@link TopicStarted}. That record covers partitions without
+ * stamps: all at {@code metadata.version} 15, and the older ones of a view. Owned by the core's thread.
  */
 final class AddedPartitions {
     /** The result of {@link #first} if no partition counts as added. */
     static final int NONE = Integer.MAX_VALUE;
 
-    /** Beyond this many topics, a group tracks only further views, so that a wide pattern costs nothing per idle topic. */
-    static final int MAX_TOPICS = 1_000;
+    /** The number of topics that a group tracks at {@code metadata.version} 15, apart from views. */
+    private static final int MAX_TOPICS = 1_000;
 
     // Estimated heap bytes.
     private static final int GROUP_BYTES = 96;
@@ -37,16 +40,28 @@ final class AddedPartitions {
         this.memory = memory;
     }
 
-    /** Returns the first added partition, which need not exist yet. Starts to track the topic if a member subscribes to it. */
-    int first(DecisionContext context, String groupId, TopicImage topic, String user) {
+    /**
+     * Returns the first added partition, which need not exist yet.
+     *
+     * @param member whether the caller is a member, which may still read a topic that its pattern no longer lists
+     */
+    int first(DecisionContext context, String groupId, TopicImage topic, String user, boolean member) {
         Map<Uuid, Integer> counts = countsOf(groupId);
         Integer known = counts.get(topic.id());
         if (known != null) {
             return known;
         }
         int first = topic.isView() ? afterCommitted(context, groupId, topic) : NONE;
+        GroupStarts starts = context.state().starts();
+        boolean started = starts.has(groupId);
+        if (started && ((member && hasPatterns(context, groupId)) || isSubscribed(context, groupId, topic))) {
+            first = Math.min(first, starts.firstAfterStart(context, groupId, topic));
+        }
+        if (first == 0) {
+            return 0;
+        }
         if (context.image().metadataVersion() >= MetadataVersion.ADDED_PARTITIONS
-                && (topic.isView() || counts.size() < MAX_TOPICS)
+                && (topic.isView() || (!started && counts.size() < MAX_TOPICS))
                 && isSubscribed(context, groupId, topic)
                 && context.admits(
                         groupId,
@@ -74,6 +89,12 @@ final class AddedPartitions {
                 .orElse(view.partitionCount());
     }
 
+    private static boolean hasPatterns(DecisionContext context, String groupId) {
+        return context.group(groupId)
+                .filter(group -> !group.subscribedPatterns().isEmpty())
+                .isPresent();
+    }
+
     private static boolean isSubscribed(DecisionContext context, String groupId, TopicImage topic) {
         return context.group(groupId)
                 .filter(group -> !group.usesQueues()
@@ -84,18 +105,23 @@ final class AddedPartitions {
 
     /** Forgets the deleted topics of a group, and those for which it has neither a subscriber nor an offset. */
     void expire(DecisionContext context, String groupId) {
+        context.state().starts().sweep(context, groupId);
         for (Uuid topicId : List.copyOf(countsOf(groupId).keySet())) {
             if (context.image()
                     .topic(topicId)
                     .filter(topic -> isSubscribed(context, groupId, topic)
                             || context.state().offsets(groupId, topic.name(), topicId) != null)
                     .isEmpty()) {
-                forget(context, groupId, topicId);
+                context.write(TopicStarted.tombstone(groupId, topicId));
             }
         }
     }
 
+    /** Treats no existing partition of a topic as added, because its offsets are being deleted. */
     void forget(DecisionContext context, String groupId, Uuid topicId) {
+        context.image()
+                .topic(topicId)
+                .ifPresent(topic -> context.state().starts().restart(context, groupId, topic));
         if (countsOf(groupId).containsKey(topicId)) {
             context.write(TopicStarted.tombstone(groupId, topicId));
         }

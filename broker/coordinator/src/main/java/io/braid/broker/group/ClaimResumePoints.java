@@ -87,7 +87,7 @@ final class ClaimResumePoints extends GroupCall<ResumePointsRequest, ResumePoint
         RangeSet withOffsets = unstable.union(pending.partitions(
                         groupId(), topic, partitions, request().memberId()::equals))
                 .union(committed == null ? RangeSet.EMPTY : committed.occupied(partitions));
-        int firstAdded = context.state().addedPartitions().first(context, groupId(), topic, user);
+        int firstAdded = context.state().addedPartitions().first(context, groupId(), topic, user, true);
         if (firstAdded < topic.partitionCount()) {
             withOffsets = withOffsets.union(partitions.intersect(RangeSet.range(firstAdded, topic.partitionCount())));
         }

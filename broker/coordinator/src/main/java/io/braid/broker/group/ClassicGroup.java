@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
@@ -157,6 +158,11 @@ public final class ClassicGroup implements Group {
     @Override
     public boolean isSubscribedTo(Uuid topicId, String topicName) {
         return !members.isEmpty() && topics.contains(topicName);
+    }
+
+    @Override
+    public Set<String> subscribedNames() {
+        return topics.names();
     }
 
     /** Returns the members in join order. */

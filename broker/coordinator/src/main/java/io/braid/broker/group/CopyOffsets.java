@@ -124,6 +124,7 @@ final class CopyOffsets extends GroupCall<CopyOffsetsRequest.Group, Result> {
                         partition,
                         new CommittedOffset(
                                 offset.offset(), NO_LEADER_EPOCH, metadata, context.nowMs(), CommittedOffset.COPIED)));
+        context.state().starts().start(context, groupId(), !restores);
         return copied;
     }
 

@@ -3,12 +3,14 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.image.TopicImage;
+import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -124,11 +126,15 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                     : offsets.of(topic.get().name(), topic.get().id());
             int firstAdded = topic.isEmpty() || error != Errors.NONE
                     ? AddedPartitions.NONE
-                    : context.state().addedPartitions().first(context, groupId(), topic.get(), from.user());
+                    : context.state()
+                            .addedPartitions()
+                            .first(context, groupId(), topic.get(), from.user(), isFromMember());
             for (int partition : requested.partitionIndexes()) {
-                boolean added = firstAdded != AddedPartitions.NONE
-                        && partition >= firstAdded
-                        && mayExist(context, topic.get(), partition);
+                boolean added = topic.isEmpty()
+                        ? error == Errors.NONE && isOfNewerTopic(context, requested.name(), partition)
+                        : firstAdded != AddedPartitions.NONE
+                                && partition >= firstAdded
+                                && mayExist(context, topic.get(), partition);
                 found.partitions()
                         .add(partitionResponse(context, reads, topic.orElse(null), committed, partition, added, error));
             }
@@ -164,12 +170,41 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
 
     /**
      * A client may discover a partition before this broker does. Kafka returns -1 for a partition that does not exist, so
-     * an unknown one counts only in a view, or if the leader of a classic group has assigned it.
+     * an unknown one counts only in a view, or if a classic leader or an earlier coordinator has assigned it.
      */
     private boolean mayExist(DecisionContext context, TopicImage topic, int partition) {
         if (topic.isView() || partition < topic.partitionCount()) {
             return true;
         }
+        if (context.group(groupId()).orElse(null) instanceof ConsumerGroup group) {
+            return isFromMember()
+                    && (!group.subscribedPatterns().isEmpty()
+                            || (partition < Integer.MAX_VALUE
+                                    && group.ownsSince(
+                                            request().memberId(),
+                                            request().memberEpoch(),
+                                            topic.id(),
+                                            RangeSet.range(partition, partition + 1))));
+        }
+        return isAssignedByLeader(context, topic.name(), partition);
+    }
+
+    /** A topic that a member reads before this broker knows it is newer than the group's start. */
+    private boolean isOfNewerTopic(DecisionContext context, String topic, int partition) {
+        return partition >= 0
+                && context.state().starts().has(groupId())
+                && (isFromMember()
+                        ? context.group(groupId())
+                                .filter(group -> group.isSubscribedTo(Uuid.ZERO_UUID, topic))
+                                .isPresent()
+                        : isAssignedByLeader(context, topic, partition));
+    }
+
+    private boolean isFromMember() {
+        return request().memberId() != null && request().memberEpoch() > 0;
+    }
+
+    private boolean isAssignedByLeader(DecisionContext context, String topic, int partition) {
         if (highestAssigned == null) {
             highestAssigned = new HashMap<>();
             if (context.group(groupId()).orElse(null) instanceof ClassicGroup group) {
@@ -177,7 +212,7 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
                         .forEach((name, highest) -> highestAssigned.merge(name, highest, Math::max)));
             }
         }
-        return partition <= highestAssigned.getOrDefault(topic.name(), -1);
+        return partition <= highestAssigned.getOrDefault(topic, -1);
     }
 
     static OffsetFetchResponsePartitions withoutOffset(int partition) {

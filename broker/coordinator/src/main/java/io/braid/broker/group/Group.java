@@ -3,6 +3,7 @@ package io.braid.broker.group;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
@@ -68,6 +69,14 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
 
     /** Returns whether any member subscribes to the topic, in which case its offsets cannot expire or be deleted. */
     boolean isSubscribedTo(Uuid topicId, String topicName);
+
+    /** Returns the topics to which members subscribe by name. */
+    Set<String> subscribedNames();
+
+    /** Returns the regular expressions that the coordinator resolves for members. */
+    default Set<String> subscribedPatterns() {
+        return Set.of();
+    }
 
     /**
      * Validates an offset commit. A member's commit also counts as a heartbeat.

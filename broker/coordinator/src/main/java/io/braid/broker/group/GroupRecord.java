@@ -6,6 +6,7 @@ public sealed interface GroupRecord
                 OffsetRemoved,
                 OffsetPending,
                 OffsetSettled,
+                GroupStarted,
                 TopicStarted,
                 ClassicGroupChanged,
                 ClassicGroupRemoved,

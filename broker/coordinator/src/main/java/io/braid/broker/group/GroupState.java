@@ -32,6 +32,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     private final NavigableMap<String, Group> groups = new TreeMap<>();
     private final NavigableMap<String, GroupOffsets> offsets = new TreeMap<>();
     private final PendingOffsets pending;
+    private final GroupStarts starts;
     private final AddedPartitions addedPartitions;
     private final ResumePoints resumePoints;
     private final MemoryAccount memory;
@@ -61,6 +62,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         this.memory = memory;
         this.store = store;
         this.pending = new PendingOffsets(memory);
+        this.starts = new GroupStarts(memory);
         this.addedPartitions = new AddedPartitions(memory);
         this.resumePoints = new ResumePoints(memory);
         this.consumerProtocol = consumerProtocol;
@@ -103,6 +105,8 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             pending.apply(added, memberId);
         } else if (record instanceof OffsetSettled settled) {
             pending.apply(settled);
+        } else if (record instanceof GroupStarted started) {
+            starts.apply(started);
         } else if (record instanceof TopicStarted started) {
             addedPartitions.apply(started);
         } else if (record instanceof ClassicGroupChanged generation) {
@@ -200,6 +204,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
 
     ResumePoints resumePoints() {
         return resumePoints;
+    }
+
+    GroupStarts starts() {
+        return starts;
     }
 
     AddedPartitions addedPartitions() {
@@ -315,12 +323,18 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         SortedSet<String> ids = groupIds();
         ids.addAll(pending.groupIds());
         ids.addAll(addedPartitions.groupIds());
+        ids.addAll(starts.groupIds());
         return ids;
     }
 
     @Override
     public long size() {
-        return groups.size() + offsetCount + store.overflowOffsets() + pending.size() + addedPartitions.size();
+        return groups.size()
+                + offsetCount
+                + store.overflowOffsets()
+                + pending.size()
+                + addedPartitions.size()
+                + starts.size();
     }
 
     @Override
@@ -336,6 +350,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         }
         pending.snapshot(groupId, records);
         addedPartitions.snapshot(groupId, records);
+        starts.snapshot(groupId, records);
     }
 
     @Override

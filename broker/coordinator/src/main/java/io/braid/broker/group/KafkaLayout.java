@@ -43,6 +43,8 @@ import org.apache.kafka.common.Uuid;
  * 264               A group has started to      group string, topic id, as  version byte = 0, partition count varint
  *                     read a topic (from level    primitives
  *                     15)
+ * 265               A group's start (from       group string, scope string, version byte = 0, version of the metadata
+ *                     level 16)                   as primitives               varlong, copied boolean
  * 272-277           Consumer protocol
  * 288-294           Streams groups
  * 304-308           Share groups
@@ -58,6 +60,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static final short OFFSET_PENDING = OWN_TYPES + 1;
 
     private static final short TOPIC_STARTED = OWN_TYPES + 8;
+    private static final short GROUP_STARTED = OWN_TYPES + 9;
 
     /** The newest non-flexible version; some monitors support nothing newer. */
     private static final short VALUE_VERSION = 3;
@@ -90,6 +93,10 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
             writeInt16(out, TOPIC_STARTED);
             out.writeString(started.groupId());
             out.writeUuid(started.topicId());
+        } else if (record instanceof GroupStarted started) {
+            writeInt16(out, GROUP_STARTED);
+            out.writeString(started.groupId());
+            out.writeString(started.scope());
         } else if (record instanceof ConsumerGroupRecord of) {
             writeInt16(out, OWN_TYPES + of.type());
             out.writeString(of.groupId());
@@ -115,6 +122,10 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         } else if (record instanceof TopicStarted started && !started.isTombstone()) {
             out.writeByte(OWN_VALUE_VERSION);
             out.writeVarint(started.partitionCount());
+        } else if (record instanceof GroupStarted started && !started.isTombstone()) {
+            out.writeByte(OWN_VALUE_VERSION);
+            out.writeVarlong(started.version());
+            out.writeBoolean(started.copied());
         } else if (record instanceof ClassicGroupChanged changed) {
             writeInt16(out, VALUE_VERSION);
             writeGroup(out, changed);
@@ -194,6 +205,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
                     case GROUP_METADATA -> readGroup(readString(keyIn), valueIn);
                     case OFFSET_PENDING -> readPending(keyIn, valueIn);
                     case TOPIC_STARTED -> readStarted(keyIn, valueIn);
+                    case GROUP_STARTED -> readGroupStarted(keyIn, valueIn);
                     default -> readOwn(type, keyIn, valueIn);
                 };
         keyIn.expectEnd();
@@ -242,6 +254,14 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         }
         expectVersion(TOPIC_STARTED, value.readByte(), OWN_VALUE_VERSION);
         return new TopicStarted(key.readString(), key.readUuid(), value.readVarint());
+    }
+
+    private static GroupRecord readGroupStarted(ByteReader key, ByteReader value) {
+        if (value == null) {
+            return GroupStarted.tombstone(key.readString(), key.readString());
+        }
+        expectVersion(GROUP_STARTED, value.readByte(), OWN_VALUE_VERSION);
+        return new GroupStarted(key.readString(), key.readString(), value.readVarlong(), value.readBoolean());
     }
 
     private static GroupRecord readPending(ByteReader key, ByteReader value) {

@@ -64,8 +64,8 @@ final class OffsetExpiry implements PageScans.Visitor {
                 context.state().sweeps().add(offsets.overflow());
             }
         }
-        context.state().addedPartitions().expire(context, groupId);
         removeIfUnused(context, groupId);
+        context.state().addedPartitions().expire(context, groupId);
     }
 
     private void check(DecisionContext context, StoredOffsets topic) {

@@ -70,6 +70,10 @@ final class SubscribedTopics {
         return new SubscribedTopics(Optional.of(names));
     }
 
+    Set<String> names() {
+        return names.orElse(Set.of());
+    }
+
     boolean contains(String topic) {
         return names.map(known -> known.contains(topic)).orElse(true);
     }

@@ -6,17 +6,22 @@ import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
@@ -60,9 +65,10 @@ class AddedPartitionsTest {
 
     @Test
     void stateExpiresWithTheGroup() {
-        Uuid id = driver.createTopic("t", 1);
+        driver.createTopic("t", 1);
         start(driver, "g");
-        assertThat(CoreDriver.stateOf(driver.core)).contains(new TopicStarted("g", id, 1));
+        assertThat(CoreDriver.stateOf(driver.core))
+                .contains(new GroupStarted("g", "", driver.image().version(), false));
         driver.advance(2 * driver.config.offsetsCheckIntervalMs());
         driver.restart();
         assertThat(CoreDriver.stateOf(driver.core)).isEmpty();
@@ -95,6 +101,108 @@ class AddedPartitionsTest {
         assertThat(driver.codec.layout().key(record)).isEqualTo(key);
         assertThat(driver.codec.layout().value(record)).isEqualTo(value);
         assertThat(driver.codec.read(key, value)).isEqualTo(record);
+    }
+
+    @Test
+    void startKeepsItsFormat() {
+        GroupStarted record = new GroupStarted("g", "*t", 300, true);
+        byte[] key = HexFormat.of().parseHex("01090167022a74");
+        byte[] value = HexFormat.of().parseHex("00ac0201");
+        assertThat(driver.codec.layout().key(record)).isEqualTo(key);
+        assertThat(driver.codec.layout().value(record)).isEqualTo(value);
+        assertThat(driver.codec.read(key, value)).isEqualTo(record);
+        assertThat(CreationStamps.of(new Uuid(1, 0xa78dde6e5fd29e29L))).isEqualTo(300);
+    }
+
+    @Test
+    void partitionsAddedBeforeAnUpgradeStayNew() {
+        CoreDriver older = new CoreDriver(driver.config, MetadataVersion.ADDED_PARTITIONS);
+        older.createTopic("t", 1);
+        String member = start(older, "g");
+        grow(older);
+        assertThat(older.log).noneMatch(GroupStarted.class::isInstance);
+        assertThat(older.image().topic("t").orElseThrow().configs()).isEmpty();
+
+        older.controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.GROUP_STARTS));
+        older.heartbeat("g", 1, member);
+        assertThat(older.log).anyMatch(GroupStarted.class::isInstance);
+        assertThat(older.committed("g", "t", 1)).isZero();
+
+        older.advance(2 * older.config.offsetsCheckIntervalMs());
+        assertThat(CoreDriver.stateOf(older.core)).isEmpty();
+    }
+
+    @Test
+    void oneRecordCoversAnyNumberOfTopics() {
+        String[] names = IntStream.rangeClosed(0, 1_001)
+                .mapToObj(i -> i == 1_001 ? "t" : "t" + i)
+                .toArray(String[]::new);
+        createStamped(names);
+        subscribe("", names);
+        assertThat(names).allMatch(name -> driver.committed("g", name, 0) == -1);
+        grow(driver);
+
+        driver.restart();
+
+        assertThat(driver.committed("g", "t", 1)).isZero();
+        assertThat(CoreDriver.stateOf(driver.core)).hasSize(2);
+    }
+
+    @Test
+    void newTopicStaysNewOnlyIfTheRunningGroupSubscribesSoon() {
+        createStamped("old");
+        String member = subscribe("", "old");
+        createStamped("matching", "unrelated");
+        assertThat(driver.committed("g", "unrelated", 0)).isEqualTo(-1);
+        run(member, 1, GroupStarts.DISCOVERY_MS);
+        subscribe(member, "old", "matching");
+        run(member, 2, 3 * GroupStarts.DISCOVERY_MS);
+        driver.restart();
+        subscribe(member, "old", "matching", "unrelated");
+
+        assertThat(driver.committed("g", "old", 0)).isEqualTo(-1);
+        assertThat(driver.committed("g", "matching", 0)).isZero();
+        assertThat(driver.committed("g", "unrelated", 0)).isEqualTo(-1);
+    }
+
+    @Test
+    void stoppedGroupKeepsItsStartExceptWhereItsOffsetsAreDeleted() {
+        createStamped("old");
+        driver.commit("g", subscribe("", "old"), 1, "old", 0, 3);
+        createStamped("new", "reset");
+        driver.advance(10 * GroupStarts.DISCOVERY_MS);
+        OffsetDeleteRequestData request = new OffsetDeleteRequestData().setGroupId("g");
+        request.topics()
+                .add(new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
+                        .setName("reset")
+                        .setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition())));
+        driver.<OffsetDeleteResponseData>submit(reply -> new DeleteOffsets(request, topic -> true, reply));
+        driver.restart();
+        subscribe("", "old", "new", "reset");
+
+        assertThat(driver.committed("g", "new", 0)).isZero();
+        assertThat(driver.committed("g", "reset", 0)).isEqualTo(-1);
+    }
+
+    private void createStamped(String... names) {
+        for (String name : names) {
+            create(NewTopic.of(CreationStamps.blank(new Uuid(name.hashCode(), 0)), name, 1, 1, Map.of()));
+        }
+    }
+
+    private String subscribe(String member, String... topics) {
+        var request = CoreDriver.joinRequest("g", member, "range");
+        request.protocols().find("range").setMetadata(CoreDriver.subscription(topics));
+        var joined = driver.join(request, 3).response;
+        driver.sync("g", joined.generationId(), joined.memberId(), joined.memberId());
+        return joined.memberId();
+    }
+
+    private void run(String member, int generation, long ms) {
+        for (long left = ms; left > 0; left -= CoreDriver.SESSION_MS / 2) {
+            driver.advance(CoreDriver.SESSION_MS / 2);
+            assertThat(driver.heartbeat("g", generation, member)).isEqualTo(Errors.NONE);
+        }
     }
 
     private void create(NewTopic topic) {

@@ -131,7 +131,9 @@ class CopyOffsetsTest {
         copy(0, 700, "");
         driver.advance(retentionMs / 4);
         copy(0, 700, "");
-        assertThat(driver.log).as("an unchanged copy writes nothing").hasSize(1);
+        assertThat(driver.log)
+                .as("an unchanged copy adds nothing to the first one and the start")
+                .hasSize(2);
 
         driver.advance(retentionMs / 2);
         copy(0, 700, "");

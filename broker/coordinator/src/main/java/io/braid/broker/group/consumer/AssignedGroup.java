@@ -259,8 +259,14 @@ public abstract class AssignedGroup implements ConsumerGroup {
     }
 
     /** Returns the topics that at least one member subscribes to by name. */
-    protected Set<String> subscribedNames() {
+    @Override
+    public Set<String> subscribedNames() {
         return subscriptions.names();
+    }
+
+    @Override
+    public Set<String> subscribedPatterns() {
+        return subscriptions.regexes();
     }
 
     MemberDeadlines deadlines() {

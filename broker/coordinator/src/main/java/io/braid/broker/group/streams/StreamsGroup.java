@@ -100,6 +100,11 @@ final class StreamsGroup extends AssignedGroup {
     }
 
     @Override
+    public Set<String> subscribedNames() {
+        return topology.inputNames();
+    }
+
+    @Override
     public long bytes() {
         return super.bytes() + GROUP_BYTES + topology.bytes() + instances.bytes();
     }

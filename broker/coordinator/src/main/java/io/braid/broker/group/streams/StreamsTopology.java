@@ -131,6 +131,10 @@ public final class StreamsTopology {
         return indexByInput.getOrDefault(topic, -1);
     }
 
+    Set<String> inputNames() {
+        return indexByInput.keySet();
+    }
+
     /** Returns the estimated heap usage. */
     long bytes() {
         return bytes;

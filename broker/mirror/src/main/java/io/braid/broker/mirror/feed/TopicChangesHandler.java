@@ -10,6 +10,7 @@ import io.braid.broker.feed.TopicChangesResponse.Entry;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.metadata.WatchHistory;
 import io.braid.image.ClusterImage;
+import io.braid.image.CreationStamps;
 import io.braid.image.PoolClass;
 import io.braid.image.PrefixRules;
 import io.braid.image.TopicImage;
@@ -83,6 +84,7 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             } else if (!topic.get().internal()) {
                 Map<String, String> own = new TreeMap<>(topic.get().configs());
                 own.remove(TopicImage.PLACEMENT_EPOCH);
+                own.remove(CreationStamps.CONFIG);
                 settings.add(own);
                 entries.add(new Entry(
                         name,
