@@ -3,6 +3,7 @@ package io.braid.controller;
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.DeadLetterOwner;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
@@ -60,6 +61,11 @@ final class ConfigDecisions {
             if (rejected.isPresent()) {
                 items.add(rejected.get());
                 continue;
+            }
+            CredentialRevocation.apply(change, image, after, records);
+            if (change.resourceType() == ClusterImage.GROUP_RESOURCE
+                    && DeadLetterOwner.topicIn(after).isEmpty()) {
+                after.remove(DeadLetterOwner.KEY);
             }
             if (!after.equals(before)) {
                 Configs configs = Configs.of(after);

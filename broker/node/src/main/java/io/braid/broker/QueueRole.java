@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.QueueSettingsCache;
 import io.braid.broker.config.ShareGroupKeys;
@@ -15,6 +16,7 @@ import io.braid.broker.queue.QueueService;
 import io.braid.broker.queue.admin.ClusterQueues;
 import io.braid.broker.queue.admin.QueueCensus;
 import io.braid.broker.queue.admin.QueueOperations;
+import io.braid.broker.queue.deadletter.DeadLetterAccess;
 import io.braid.broker.queue.deadletter.DeadLetterPolicy;
 import io.braid.broker.queue.deadletter.DeadLetterProducer;
 import io.braid.broker.queue.offsets.ShareOffsetHandlers;
@@ -22,6 +24,7 @@ import io.braid.broker.queue.read.Retention;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.queue.session.ShareLimits;
 import io.braid.broker.queue.session.ShareServices;
+import io.braid.broker.quota.DelegatedWrites;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
@@ -49,6 +52,11 @@ final class QueueRole implements Component {
                 node.id(),
                 metadata,
                 new DeadLetterPolicy(node.config(), metadata),
+                new DeadLetterAccess(
+                        metadata::image,
+                        AccessConfig.of(node.values()).enabled(),
+                        node.authorizer(),
+                        new DelegatedWrites(data.quotas())),
                 coordinators.producerIds(),
                 node.peers(),
                 data.produce().forDeadLetters());

@@ -21,7 +21,9 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.errors.DuplicateResourceException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -113,12 +115,20 @@ final class UsersSetCommand extends ClientCommand {
     }
 
     private void set(Admin admin, String password) throws InterruptedException, ExecutionException {
-        for (ScramMechanism mechanism : MECHANISMS) {
-            // One mechanism per request: Apache Kafka and older Braid brokers reject two changes for the same user.
-            admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(
-                            user, new ScramCredentialInfo(mechanism, ITERATIONS), password)))
-                    .all()
-                    .get();
+        List<UserScramCredentialAlteration> changes = MECHANISMS.stream()
+                .<UserScramCredentialAlteration>map(mechanism -> new UserScramCredentialUpsertion(
+                        user, new ScramCredentialInfo(mechanism, ITERATIONS), password))
+                .toList();
+        try {
+            admin.alterUserScramCredentials(changes).all().get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof DuplicateResourceException)) {
+                throw e;
+            }
+            // Apache Kafka and older Braid brokers reject two changes for the same user.
+            for (UserScramCredentialAlteration change : changes) {
+                admin.alterUserScramCredentials(List.of(change)).all().get();
+            }
         }
     }
 }

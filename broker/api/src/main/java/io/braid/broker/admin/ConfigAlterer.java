@@ -13,7 +13,9 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Kind;
 import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.DeadLetterOwner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,7 +103,7 @@ public final class ConfigAlterer {
                     warnOfKeysWithoutEffect(alteration);
                 }
                 positions.add(results.size());
-                changes.add(change(image, alteration));
+                changes.add(change(caller, image, alteration));
             }
             results.add(rejection.orElse(ApiError.NONE));
         }
@@ -162,14 +164,18 @@ public final class ConfigAlterer {
 
     /** Returns a group's resulting dead-letter topic if valid edits select that topic or the content of its records. */
     private Optional<String> deadLetterTopic(ClusterImage image, Alteration alteration) {
-        if (alteration.resource().type() != ConfigResource.Type.GROUP
-                || alteration.edits().stream()
-                        .noneMatch(edit -> edit.kind() == Kind.SET.id() && DEAD_LETTER_KEYS.contains(edit.key()))) {
+        if (!setsDeadLetters(alteration)) {
             return Optional.empty();
         }
         return Optional.ofNullable(after(image, alteration).get(QueueKeys.DEAD_LETTER_TOPIC.name()))
                 .map(QueueKeys.DEAD_LETTER_TOPIC.type()::parse)
                 .filter(topic -> !topic.isEmpty());
+    }
+
+    private static boolean setsDeadLetters(Alteration alteration) {
+        return alteration.resource().type() == ConfigResource.Type.GROUP
+                && alteration.edits().stream()
+                        .anyMatch(edit -> edit.kind() == Kind.SET.id() && DEAD_LETTER_KEYS.contains(edit.key()));
     }
 
     private static Optional<ApiError> malformed(Alteration alteration) {
@@ -178,6 +184,11 @@ public final class ConfigAlterer {
         for (Edit edit : alteration.edits()) {
             if (edit.kind() < 0 || edit.kind() >= Kind.values().length) {
                 return error(Errors.INVALID_REQUEST, "Unknown operations type " + edit.kind());
+            }
+            if (edit.key().equals(DeadLetterOwner.KEY)) {
+                return error(
+                        Errors.INVALID_CONFIG,
+                        edit.key() + " cannot be changed; set the dead-letter topic to become its owner.");
             }
             if (!keys.add(edit.key())) {
                 return error(Errors.INVALID_REQUEST, "Error due to duplicate config keys");
@@ -247,7 +258,7 @@ public final class ConfigAlterer {
         return configs.invalid(resource, edit.key(), then);
     }
 
-    private ConfigChange change(ClusterImage image, Alteration alteration) {
+    private ConfigChange change(Caller caller, ClusterImage image, Alteration alteration) {
         Map<String, String> inherited = new HashMap<>();
         if (alteration.edits().stream().anyMatch(edit -> edit.kind() >= Kind.APPEND.id())) {
             configs.inherited(image, alteration.resource())
@@ -259,7 +270,12 @@ public final class ConfigAlterer {
                         edit.key(),
                         edit.value() == null ? "" : edit.value(),
                         inherited.getOrDefault(edit.key(), "")))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (setsDeadLetters(alteration) && image.metadataVersion() >= MetadataVersion.DEAD_LETTER_OWNERS) {
+            DeadLetterOwner owner = new DeadLetterOwner(
+                    caller.principal(), caller.remoteAddress().getAddress());
+            operations.add(Operation.set(DeadLetterOwner.KEY, owner.toConfigValue()));
+        }
         ConfigLocation location = ConfigLocation.of(alteration.resource());
         return new ConfigChange(location.type(), location.name(), alteration.replaceAll(), operations);
     }

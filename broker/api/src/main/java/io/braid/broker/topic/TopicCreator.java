@@ -135,12 +135,13 @@ public final class TopicCreator {
     }
 
     /** Creates a topic with the default partition count and replication factor for its name. */
-    public CompletableFuture<CommandResult.Item> createWithDefaults(String name, Map<String, String> overrides) {
+    public CompletableFuture<CommandResult.Item> createWithDefaults(
+            Principal user, String name, Map<String, String> overrides) {
         ClusterImage image = metadata.image();
         TopicDefaults numbers = defaults(image, name);
         NewTopic topic =
                 plan(image, dynamic(image), name, numbers.partitionsIn(image), numbers.replicationFactor(), overrides);
-        return submit(Principal.ANONYMOUS, List.of(topic), false).thenApply(items -> items.get(0));
+        return submit(user, List.of(topic), false).thenApply(items -> items.get(0));
     }
 
     /** Returns topics to create with the defaults. */

@@ -89,7 +89,7 @@ final class ShardQueueIo implements QueueIo {
 
     @Override
     public CompletableFuture<Destination> findDestination(String name, Optional<Destination> previous) {
-        return node.deadLetterTopics().resolve(name).thenCompose(topic -> previous.filter(
+        return node.deadLetterTopics().resolve(id.group(), name).thenCompose(topic -> previous.filter(
                         old -> old.topicId().equals(topic.id()))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> node.deadLetterTopics()
@@ -106,9 +106,11 @@ final class ShardQueueIo implements QueueIo {
     /** Compresses the batch only if the topic rejects its size. Reports every size limit as MESSAGE_TOO_LARGE. */
     private CompletableFuture<Errors> send(DeadLetterBatch batch, boolean compressed) {
         Optional<TopicImage> topic = topic(batch.destination().topicId());
-        if (topic.isEmpty()) {
+        Optional<TopicImage> source = topic(id.topicId());
+        if (topic.isEmpty() || source.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_ID);
         }
+        Optional<TopicImage> copied = source.filter(any -> batch.content() == DeadLetterBatch.Content.COPIED);
 
         return reads.read(
                         QueueReads.Request.of(id, batch.letters().get(0).range().firstOffset(), false),
@@ -118,7 +120,7 @@ final class ShardQueueIo implements QueueIo {
                 .thenCompose(records -> records.isEmpty()
                         ? CompletableFuture.completedFuture(Errors.MESSAGE_TOO_LARGE)
                         : node.deadLetterTopics()
-                                .append(topic.get(), batch.destination().partition(), records.get())
+                                .append(topic.get(), batch.destination().partition(), records.get(), id.group(), copied)
                                 .thenCompose(error -> {
                                     // A batch above the topic's limit for decompressed bytes is an invalid record.
                                     boolean tooLarge = error == Errors.MESSAGE_TOO_LARGE

@@ -2,6 +2,7 @@ package io.braid.broker.share;
 
 import io.braid.image.TopicImage;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -9,17 +10,20 @@ import org.apache.kafka.common.protocol.Errors;
 public interface DeadLetterTopics {
     /**
      * Returns the topic, after creating it if the broker is configured to. Fails with an {@code ApiException} whose
-     * message names the problem and the fix if the topic may not receive dead letters.
+     * message names the problem and the fix if the topic may not receive the group's dead letters now.
      */
-    CompletableFuture<TopicImage> resolve(String name);
+    CompletableFuture<TopicImage> resolve(String group, String name);
 
     CompletableFuture<Long> newProducerId();
 
     /**
-     * Makes one attempt to produce an idempotent batch with {@code acks=all}, without ACLs or quotas.
+     * Makes one attempt to produce an idempotent batch with {@code acks=all}. Fails with an {@code ApiException} if the
+     * owner of the group's dead letters lacks a permission.
      *
      * @param batch a heap buffer, which the callee may change
+     * @param copied the topic whose keys, values and headers the batch contains, if any
      * @return the error of the partition
      */
-    CompletableFuture<Errors> append(TopicImage topic, int partition, ByteBuffer batch);
+    CompletableFuture<Errors> append(
+            TopicImage topic, int partition, ByteBuffer batch, String group, Optional<TopicImage> copied);
 }

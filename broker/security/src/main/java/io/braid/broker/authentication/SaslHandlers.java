@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -202,12 +203,15 @@ public final class SaslHandlers implements Component {
 
     private void accept(
             RequestContext request, Login login, Principal principal, SaslAuthenticateResponseData response) {
+        BooleanSupplier exists = () -> ScramUsers.exists(metadata.image(), principal.name());
+        boolean existed = exists.getAsBoolean();
         if (!login.credentialsUnchanged()) { // the password may be the same, so let the client try again
             request.close("the credentials of the user changed during authentication");
             return;
         }
         long sessionMs = login.sessionMs(listeners.get(request.listener()).maxSessionMs(login.mechanism()));
-        request.connection().put(new TokenSession(login.usedDelegationToken()));
+        request.connection()
+                .put(new TokenSession(login.usedDelegationToken(), () -> existed && !exists.getAsBoolean()));
         request.connection()
                 .logIn(
                         principal,

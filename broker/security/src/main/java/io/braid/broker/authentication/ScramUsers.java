@@ -3,6 +3,7 @@ package io.braid.broker.authentication;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.CredentialRevocation;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 public final class ScramUsers {
     /** Kafka has no resource of this type, so config requests cannot access it. */
-    static final byte RESOURCE = 127;
+    static final byte RESOURCE = CredentialRevocation.USER_RESOURCE;
 
     /**
      * The resource type that records a user's most recently set mechanism, unless that is SCRAM-SHA-256. It is a

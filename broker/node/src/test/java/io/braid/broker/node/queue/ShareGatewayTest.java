@@ -149,13 +149,12 @@ class ShareGatewayTest {
     @Test
     @Order(Integer.MAX_VALUE) // stops a node
     void everyRejectedRecordBecomesOneDeadLetterAcrossAFailover() throws Exception {
-        // The topic is created with one partition, so two of the leaders write to another broker. No client may write
-        // to it.
+        // The topic is created with one partition, so two of the leaders write to another broker.
         configure(admin, ConfigResource.Type.GROUP, "jobs", "errors.deadletterqueue.topic.name", "dlq.jobs");
         configure(admin, ConfigResource.Type.GROUP, "jobs", "errors.deadletterqueue.copy.record.enable", "true");
         admin.createAcls(List.of(new AclBinding(
                         new ResourcePattern(ResourceType.TOPIC, "dlq.jobs", PatternType.LITERAL),
-                        new AccessControlEntry("User:*", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                        new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.ALL, AclPermissionType.ALLOW))))
                 .all()
                 .get();
         queue("jobs");

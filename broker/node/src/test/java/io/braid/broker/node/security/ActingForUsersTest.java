@@ -8,7 +8,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.braid.broker.NodeInternals;
+import io.braid.broker.node.RawShareMember;
+import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
 import io.braid.controller.MirrorChange;
 import io.braid.image.MirrorSource;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,6 +31,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -36,6 +41,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -44,18 +52,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** The broker acts only with a user's permissions, audits forced changes, and stores no rejected credentials. */
 @Timeout(180)
 class ActingForUsersTest {
     private static final String TOPIC_KEY = "errors.deadletterqueue.topic.name";
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+    private static final int REJECT = 3;
 
     @TempDir
     static Path data;
 
     private static TestNode node;
     private static Admin admin;
+    private static Admin owner;
 
     @BeforeAll
     static void start() throws Exception {
@@ -64,13 +77,29 @@ class ActingForUsersTest {
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "allow.everyone.if.no.acl.found",
-                "true");
+                "true",
+                "listeners",
+                "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                "sasl.enabled.mechanisms",
+                "PLAIN",
+                "listener.name.sasl_plaintext.plain.sasl.jaas.config",
+                PLAIN + "user_viewer=\"secret\" user_owner=\"secret\";");
+        owner = Admin.create(Map.of(
+                "bootstrap.servers",
+                node.bootstrap(1),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                PLAIN + "username=\"owner\" password=\"secret\";"));
         admin = node.admin();
     }
 
     @AfterAll
     static void stop() {
         admin.close();
+        owner.close();
         node.close();
     }
 
@@ -91,6 +120,113 @@ class ActingForUsersTest {
                 .hasCauseInstanceOf(TopicAuthorizationException.class);
         configure("old", "share.auto.offset.reset", "earliest");
         configure("old", TOPIC_KEY, "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"revoked, dlq.revoked, WRITE", "unreadable, unreadable, READ"})
+    void deadLettersWaitWhileTheirOwnerLacksAPermission(String queue, String topic, AclOperation operation)
+            throws Exception {
+        Uuid id = createQueue(queue);
+        ResourcePattern resource = new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
+        AclBinding all = new AclBinding(
+                resource, new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW));
+        AclBinding denial = new AclBinding(
+                resource, new AccessControlEntry("User:owner", "127.0.0.1", operation, AclPermissionType.DENY));
+        admin.createAcls(List.of(all, denial)).all().get();
+
+        rejectJob(queue, id);
+
+        assertLettersWait(queue, 0, "User:owner lacks " + operation);
+        admin.deleteAcls(List.of(denial.toFilter())).all().get();
+        Waits.await("the dead letter arrives").until(() -> letters(queue) == 1);
+    }
+
+    @Test
+    void deadLettersCountAgainstTheQuotaOfTheirOwner() throws Exception {
+        Uuid id = createQueue("metered");
+        setProduceQuota(1.0);
+        try {
+            rejectJob("metered", id);
+            Waits.await("the first dead letter arrives").until(() -> letters("metered") == 1);
+
+            rejectJob("metered", id);
+
+            assertLettersWait("metered", 1, "producer_byte_rate");
+        } finally {
+            setProduceQuota(null);
+        }
+        Waits.await("the second dead letter arrives").until(() -> letters("metered") == 2);
+    }
+
+    @Test
+    void ownerOfDeadLettersIsRemovedOnlyWithTheirTopic() throws Exception {
+        configure("owned", TOPIC_KEY, "dlq.owned");
+
+        assertThatThrownBy(() -> unset("owned", "errors.deadletterqueue.owner"))
+                .hasMessageContaining("cannot be changed");
+
+        unset("owned", TOPIC_KEY);
+        assertThat(admin.listConfigResources().all().get())
+                .noneMatch(resource -> resource.name().equals("owned"));
+    }
+
+    private static Uuid createQueue(String name) throws Exception {
+        NewTopic letters = new NewTopic("dlq." + name, 1, (short) 1)
+                .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
+        Uuid id = admin.createTopics(List.of(new NewTopic(name, 1, (short) 1), letters))
+                .topicId(name)
+                .get();
+        RawShareMember.configure(owner, ConfigResource.Type.GROUP, name, TOPIC_KEY, letters.name());
+        RawShareMember.configure(
+                owner, ConfigResource.Type.GROUP, name, "errors.deadletterqueue.copy.record.enable", "true");
+        configure(name, "share.auto.offset.reset", "earliest");
+        return id;
+    }
+
+    private static void rejectJob(String queue, Uuid id) throws Exception {
+        try (var producer = node.producer();
+                var worker = new RawShareMember(node.bootstrap(), queue, "m", id, 1)) {
+            producer.send(new ProducerRecord<>(queue, new byte[1000])).get();
+            var jobs = Waits.await("the job is delivered")
+                    .until(() -> worker.fetch(RawShareMember.SESSIONLESS, 1), found -> !found.isEmpty());
+            assertThat(worker.acknowledge(RawShareMember.SESSIONLESS, jobs.get(0), REJECT))
+                    .isEqualTo(Errors.NONE);
+        }
+    }
+
+    private static void assertLettersWait(String queue, long written, String reason) throws Exception {
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        String login = "Basic " + Base64.getEncoder().encodeToString("viewer:secret".getBytes(StandardCharsets.UTF_8));
+        Waits.await("the queue reports the reason")
+                .until(() -> letters(queue) > written
+                        || http.get("/v1/queues/" + queue, "authorization", login)
+                                .text()
+                                .contains(reason));
+        assertThat(letters(queue)).isEqualTo(written);
+    }
+
+    private static long letters(String queue) throws Exception {
+        TopicPartition partition = new TopicPartition("dlq." + queue, 0);
+        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                .partitionResult(partition)
+                .get()
+                .offset();
+    }
+
+    private static void setProduceQuota(Double rate) throws Exception {
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of("user", "owner")),
+                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", rate)))))
+                .all()
+                .get();
+    }
+
+    private static void unset(String group, String key) throws Exception {
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.GROUP, group),
+                        List.of(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE))))
+                .all()
+                .get();
     }
 
     private static void configure(String group, String key, String value) throws Exception {

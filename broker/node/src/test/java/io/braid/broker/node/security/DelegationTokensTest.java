@@ -29,6 +29,10 @@ import org.apache.kafka.clients.admin.DescribeDelegationTokenOptions;
 import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RenewDelegationTokenOptions;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -123,6 +127,54 @@ public class DelegationTokensTest {
         assertRejected(token, "the delegation token is unknown or has expired");
         assertFails(
                 as("alice").renewDelegationToken(token.hmac()).expiryTimestamp(), Errors.DELEGATION_TOKEN_NOT_FOUND);
+    }
+
+    @Test
+    void deletedUserLosesItsTokensAndCreatesNoMoreOnAnOpenConnection() throws Exception {
+        setPassword("leaver", ScramMechanism.SCRAM_SHA_256);
+        DelegationToken token = create("leaver", new CreateDelegationTokenOptions());
+
+        as("root")
+                .alterUserScramCredentials(
+                        List.of(new UserScramCredentialDeletion("leaver", ScramMechanism.SCRAM_SHA_256)))
+                .all()
+                .get();
+
+        assertRejected(token, "the delegation token is unknown or has expired");
+        assertFails(
+                as("leaver").createDelegationToken().delegationToken(), Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+    }
+
+    @Test
+    void replacedPasswordRevokesTheOtherMechanismButNoToken() throws Exception {
+        setPassword("rotated", ScramMechanism.SCRAM_SHA_256);
+        setPassword("rotated", ScramMechanism.SCRAM_SHA_512);
+        assertThat(mechanisms("rotated")).hasSize(2);
+        DelegationToken token = create("rotated", new CreateDelegationTokenOptions());
+
+        setPassword("rotated", ScramMechanism.SCRAM_SHA_512);
+
+        assertThat(mechanisms("rotated")).containsExactly(ScramMechanism.SCRAM_SHA_512);
+        setPassword("rotated", ScramMechanism.SCRAM_SHA_256);
+        assertThat(mechanisms("rotated")).hasSize(2);
+        assertThat(as("rotated")
+                        .renewDelegationToken(token.hmac())
+                        .expiryTimestamp()
+                        .get())
+                .isPositive();
+    }
+
+    private static void setPassword(String user, ScramMechanism mechanism) throws Exception {
+        as("root")
+                .alterUserScramCredentials(List.of(
+                        new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, 4096), "secret")))
+                .all()
+                .get();
+    }
+
+    private static Stream<ScramMechanism> mechanisms(String user) throws Exception {
+        return as("root").describeUserScramCredentials().description(user).get().credentialInfos().stream()
+                .map(ScramCredentialInfo::mechanism);
     }
 
     @Test

@@ -13,10 +13,12 @@ import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -40,7 +42,8 @@ public final class DeadLetterPolicy {
         this.creator = new TopicCreator(nodeId, metadata, topicConfigs, TopicDefaults.of(config), pools);
     }
 
-    CompletableFuture<TopicImage> resolve(String name) {
+    /** Returns the topic. If this call creates it for {@code user}, it notifies {@code onCreated}. */
+    CompletableFuture<TopicImage> resolve(String name, Principal user, Consumer<TopicImage> onCreated) {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
         String prefix = brokerConfigs.effective(ShareGroupKeys.DEAD_LETTER_PREFIX, dynamic);
@@ -63,14 +66,15 @@ public final class DeadLetterPolicy {
         if (image.mirrorLinks().stream().anyMatch(link -> link.selects(name))) {
             return rejected(name, "does not exist, and a mirror link selects its name; use another topic");
         }
-        return create(name);
+        return create(name, user, onCreated);
     }
 
-    private CompletableFuture<TopicImage> create(String name) {
+    private CompletableFuture<TopicImage> create(String name, Principal user, Consumer<TopicImage> onCreated) {
         Map<String, String> configs =
                 Map.of(OPT_IN.name(), "true", TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_DELETE);
-        return creator.createWithDefaults(name, configs).thenCompose(result -> {
+        return creator.createWithDefaults(user, name, configs).thenCompose(result -> {
             ClusterImage image = metadata.image(); // another broker may have created the topic first
+            image.topic(name).filter(topic -> result.ok()).ifPresent(onCreated);
             return image.topic(name)
                     .map(topic -> check(image, topic))
                     .orElseGet(

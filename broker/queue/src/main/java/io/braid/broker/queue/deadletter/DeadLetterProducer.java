@@ -19,7 +19,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -40,6 +42,7 @@ public final class DeadLetterProducer implements DeadLetterTopics {
     private final int nodeId;
     private final MetadataSource metadata;
     private final DeadLetterPolicy policy;
+    private final DeadLetterAccess access;
     private final ProducerIds producerIds;
     private final PeerCalls peers;
     private final ApiHandler produce;
@@ -49,12 +52,14 @@ public final class DeadLetterProducer implements DeadLetterTopics {
             int nodeId,
             MetadataSource metadata,
             DeadLetterPolicy policy,
+            DeadLetterAccess access,
             ProducerIds producerIds,
             PeerCalls peers,
             ApiHandler produce) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.policy = policy;
+        this.access = access;
         this.producerIds = producerIds;
         this.peers = peers;
         this.produce = produce;
@@ -66,8 +71,10 @@ public final class DeadLetterProducer implements DeadLetterTopics {
     }
 
     @Override
-    public CompletableFuture<TopicImage> resolve(String name) {
-        return policy.resolve(name);
+    public CompletableFuture<TopicImage> resolve(String group, String name) {
+        return access.checkTopic(group, name)
+                .map(CompletableFuture::<TopicImage>failedFuture)
+                .orElseGet(() -> policy.resolve(name, access.user(group), topic -> access.onCreated(group, topic)));
     }
 
     @Override
@@ -79,7 +86,25 @@ public final class DeadLetterProducer implements DeadLetterTopics {
     }
 
     @Override
-    public CompletableFuture<Errors> append(TopicImage topic, int partition, ByteBuffer batch) {
+    public CompletableFuture<Errors> append(
+            TopicImage topic, int partition, ByteBuffer batch, String group, Optional<TopicImage> copied) {
+        Optional<ApiException> denial = access.checkBatch(group, topic.name(), copied);
+        if (access.isAbandoned(group, topic.name())) {
+            return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED); // withdraws the intent
+        }
+        if (denial.isPresent()) {
+            return CompletableFuture.failedFuture(denial.get());
+        }
+        int bytes = batch.remaining();
+        return send(topic, partition, batch).thenApply(error -> {
+            if (error == Errors.NONE) {
+                access.onWritten(group, topic.name(), bytes);
+            }
+            return error;
+        });
+    }
+
+    private CompletableFuture<Errors> send(TopicImage topic, int partition, ByteBuffer batch) {
         DeadLetterRequest request = new DeadLetterRequest(topic.id(), partition, batch);
         int leader = metadata.image().shardOf(topic, partition).leader();
         if (leader == nodeId) {
@@ -105,8 +130,8 @@ public final class DeadLetterProducer implements DeadLetterTopics {
         ConnectionState connection =
                 new ConnectionState(metadata.runtime(), 0, ReplicationApis.LISTENER, LOCAL, Principal.ANONYMOUS);
         AppendSink sink = new AppendSink(new CompletableFuture<>());
-        RequestContext context =
-                new RequestContext(connection, ApiKeys.PRODUCE.id, PRODUCE_VERSION, "dead-letters", data, sink);
+        RequestContext context = new RequestContext(
+                connection, ApiKeys.PRODUCE.id, PRODUCE_VERSION, DeadLetterAccess.CLIENT_ID, data, sink);
         context.confined(() -> produce.handle(context)).run();
         return sink.error();
     }

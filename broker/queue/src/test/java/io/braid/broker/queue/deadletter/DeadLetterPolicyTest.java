@@ -16,6 +16,7 @@ import io.braid.image.Placements;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,8 @@ class DeadLetterPolicyTest {
     void unusableTopicIsRejectedWithTheReason(String name, String key, String value, String problem) throws Exception {
         DeadLetterPolicy policy = policyWithTopic(key, value);
 
-        assertThatThrownBy(() -> policy.resolve(name).join())
+        assertThatThrownBy(() ->
+                        policy.resolve(name, Principal.ANONYMOUS, created -> {}).join())
                 .hasCauseInstanceOf(ApiException.class)
                 .hasMessageContaining(name + " " + problem);
     }
@@ -47,7 +49,7 @@ class DeadLetterPolicyTest {
     @Test
     void topicThatOptsInIsAccepted() throws Exception {
         assertThat(policyWithTopic("errors.deadletterqueue.group.enable", "true")
-                        .resolve("dlq.jobs"))
+                        .resolve("dlq.jobs", Principal.ANONYMOUS, created -> {}))
                 .isCompleted();
     }
 

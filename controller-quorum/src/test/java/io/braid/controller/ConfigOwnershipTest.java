@@ -1,0 +1,41 @@
+package io.braid.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.controller.ConfigChange.Operation;
+import io.braid.image.DeadLetterOwner;
+import io.braid.protocol.Principal;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConfigOwnershipTest {
+    @Test
+    void deadLetterOwnerKeepsItsStoredFormat() {
+        DeadLetterOwner owner = DeadLetterOwner.in(Map.of("errors.deadletterqueue.owner", "7f000001:User:a:b"))
+                .orElseThrow();
+
+        assertThat(owner.user()).isEqualTo(new Principal("User", "a:b"));
+        assertThat(owner.address().getHostAddress()).isEqualTo("127.0.0.1");
+        assertThat(owner.toConfigValue()).isEqualTo("7f000001:User:a:b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, 2", "16, 1"})
+    void replacedCredentialRevokesTheOtherOnlyOnceAllControllersAgree(short level, int remaining) {
+        LocalController controller = new LocalController();
+        controller.apply(new Command.CreateCluster("c", level));
+
+        for (Operation set : List.of(Operation.set("a", "old"), Operation.set("b", "old"), Operation.set("a", "new"))) {
+            controller.apply(new Command.AlterConfigs(
+                    List.of(new ConfigChange(CredentialRevocation.USER_RESOURCE, "alice", false, List.of(set))),
+                    false));
+        }
+
+        assertThat(controller.image().config(CredentialRevocation.USER_RESOURCE, "alice"))
+                .containsEntry("a", "new")
+                .hasSize(remaining);
+    }
+}
