@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
  *     controller.
  * <li>Reconnects to unresponsive voters ({@link SilentVoters}).
  * <li>Backs up the term and the voters, which Ratis loses if a write fails, and checks the free disk space.
+ * <li>Records the last committed entry, because Ratis mistakes a lost end of its log for an interrupted write.
  * <li>Deletes the files of aborted snapshot transfers.
  * </ul>
  */
@@ -52,6 +56,7 @@ final class MemberWatch implements AutoCloseable {
     private Optional<RaftStateBackup> noted = Optional.empty();
     private List<Path> transfers = List.of();
     private String lastWarning = "";
+    private long recordedIndex = -1; // guarded by this
     private int closedChecks;
     private long startedNs = System.nanoTime();
     private long aliveNs = startedNs;
@@ -107,6 +112,11 @@ final class MemberWatch implements AutoCloseable {
             space.check();
             note(division);
             transfers = new RatisInstallation(RaftDirectory.group(directory)).deleteAborted(transfers);
+            TermIndex end =
+                    division.getRaftLog().getTermIndex(division.getRaftLog().getLastCommittedIndex());
+            if (end != null) {
+                recordEnd(end);
+            }
         } catch (IOException | RuntimeException e) {
             if (!e.toString().equals(lastWarning)) {
                 lastWarning = e.toString();
@@ -147,13 +157,23 @@ final class MemberWatch implements AutoCloseable {
         RaftConfiguration agreed = division.getRaftConf();
         long index = agreed.getLogEntryIndex();
         if (index >= 0 && index <= division.getRaftLog().getLastCommittedIndex()) {
-            long term = division.getInfo().getCurrentTerm();
-            Optional<RaftStateBackup> now =
-                    Optional.of(new RaftStateBackup(term, LogProtoUtils.toLogEntryProto(agreed, null, index)));
+            RaftStorageMetadata stored =
+                    division.getRaftStorage().getMetadataFile().getMetadata();
+            String vote = Objects.toString(stored.getVotedFor(), "");
+            Optional<RaftStateBackup> now = Optional.of(
+                    new RaftStateBackup(stored.getTerm(), vote, LogProtoUtils.toLogEntryProto(agreed, null, index)));
             if (!now.equals(noted)) {
                 now.get().write(directory);
                 noted = now;
             }
+        }
+    }
+
+    /** Records a committed entry, unless it or a later one is recorded. Any thread. */
+    synchronized void recordEnd(TermIndex end) throws IOException {
+        if (end.getIndex() > recordedIndex) {
+            MetadataFiles.writeEnd(directory, end);
+            recordedIndex = end.getIndex();
         }
     }
 

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Stateless; methods block.
  */
 final class MetadataFiles {
-    /** The file that records the last committed entry at shutdown, with the fields version, term, index and crc. */
+    /** The file that records a recently committed entry, with the fields version, term, index and crc. */
     static final String END_FILE = "log-end";
 
     private static final String VERSION = "1";
@@ -64,7 +64,7 @@ final class MetadataFiles {
         Optional<RaftStateBackup> note = RaftStateBackup.read(config.directory());
         Path vote = current.resolve("raft-meta");
         finishVote(vote);
-        if (termOf(vote) < 0 && note.isPresent()) {
+        if (note.isPresent() && note.get().contradicts(termOf(vote), load(vote).getProperty("votedFor"))) {
             restore(vote, note.get().voteFile());
         } else if (!Files.exists(vote)) {
             throw new IOException(vote + " is missing: restore it");
@@ -124,12 +124,22 @@ final class MetadataFiles {
 
     /** Returns the term in a file with a term and a vote, or a negative number if it is missing or corrupt. */
     private static long termOf(Path vote) throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(vote)) {
-            properties.load(in);
+        Properties properties = load(vote);
+        try {
             return properties.getProperty("votedFor") == null ? -1 : Long.parseLong(properties.getProperty("term"));
-        } catch (NoSuchFileException | IllegalArgumentException e) {
+        } catch (NumberFormatException e) {
             return -1;
+        }
+    }
+
+    /** Returns no properties if the file is missing or malformed. */
+    private static Properties load(Path file) throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            properties.load(in);
+            return properties;
+        } catch (NoSuchFileException | IllegalArgumentException e) {
+            return new Properties();
         }
     }
 
@@ -179,10 +189,10 @@ final class MetadataFiles {
         }
     }
 
-    /** Records the last committed entry on a clean shutdown. */
-    static void writeEnd(QuorumConfig config, TermIndex end) throws IOException {
+    /** Records a committed entry. Ratis commits only entries that this member has flushed. */
+    static void writeEnd(Path directory, TermIndex end) throws IOException {
         CheckedProperties.write(
-                config.directory().resolve(END_FILE),
+                directory.resolve(END_FILE),
                 Map.of(
                         "version",
                         VERSION,

@@ -13,11 +13,11 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and of the log
+ * The file {@code raft-state} next to the Raft directory: a backup of this member's last known term and vote, and of the log
  * entry that lists the voters. Ratis keeps them in {@code raft-meta} and {@code raft-meta.conf}, but replaces those
- * with empty files if a write fails, for example on a full disk.
+ * with empty files if a write fails, for example on a full disk. They also have no checksum.
  */
-record RaftStateBackup(long term, LogEntryProto voters) {
+record RaftStateBackup(long term, String votedFor, LogEntryProto voters) {
     static final String FILE = "raft-state";
     private static final String VERSION = "1";
 
@@ -29,6 +29,11 @@ record RaftStateBackup(long term, LogEntryProto voters) {
         return ("term=" + (term + TERMS_AHEAD) + "\nvotedFor=\n").getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Returns whether a stored term and vote are corrupt: a term never decreases, and a vote never changes within its term. */
+    boolean contradicts(long storedTerm, String storedVote) {
+        return storedTerm < term || (storedTerm == term && !votedFor.isEmpty() && !votedFor.equals(storedVote));
+    }
+
     /** Writes the file atomically and fsyncs it. */
     void write(Path directory) throws IOException {
         CheckedProperties.write(
@@ -38,6 +43,8 @@ record RaftStateBackup(long term, LogEntryProto voters) {
                         VERSION,
                         "term",
                         Long.toString(term),
+                        "vote",
+                        votedFor,
                         "voters",
                         Base64.getUrlEncoder().withoutPadding().encodeToString(voters.toByteArray())));
     }
@@ -52,7 +59,9 @@ record RaftStateBackup(long term, LogEntryProto voters) {
         try {
             byte[] voters = Base64.getUrlDecoder().decode(read.get().getProperty("voters", ""));
             return Optional.of(new RaftStateBackup(
-                    Long.parseLong(read.get().getProperty("term")), LogEntryProto.parseFrom(voters)));
+                    Long.parseLong(read.get().getProperty("term")),
+                    read.get().getProperty("vote", ""),
+                    LogEntryProto.parseFrom(voters)));
         } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
             return Optional.empty();
         }

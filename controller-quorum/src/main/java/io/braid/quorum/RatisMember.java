@@ -24,7 +24,6 @@ import org.apache.ratis.util.function.CheckedSupplier;
 final class RatisMember implements RaftMember {
     private static final long HAND_OVER_MS = 1_000;
 
-    private final QuorumConfig config;
     private final MetadataStateMachine stateMachine;
     private final RaftServer server;
     private final RaftView view;
@@ -33,7 +32,6 @@ final class RatisMember implements RaftMember {
     private final AtomicLong callIds = new AtomicLong();
 
     private RatisMember(QuorumConfig config, MetadataReplica replica, MetadataSpace space) throws IOException {
-        this.config = config;
         this.stateMachine = new MetadataStateMachine(config.snapshotEntries(), replica);
         this.server = RaftSetup.newServer(config, stateMachine);
         this.view = new RaftView(server, config.self());
@@ -153,7 +151,7 @@ final class RatisMember implements RaftMember {
             CacheEviction.end(server);
             server.close();
             if (end.isPresent()) {
-                MetadataFiles.writeEnd(config, end.get());
+                watch.recordEnd(end.get());
             }
         } finally {
             writerEnd.forget();

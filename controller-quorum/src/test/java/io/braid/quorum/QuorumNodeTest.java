@@ -1,6 +1,7 @@
 package io.braid.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandCodec;
@@ -23,6 +24,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 class QuorumNodeTest {
@@ -65,6 +68,39 @@ class QuorumNodeTest {
                     .isGreaterThan(term + 100);
             assertThat(node.voters()).extracting(Voter::nodeId).containsExactly(1);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"term=.*, term=0", "votedFor=.*, votedFor=3"})
+    void corruptTermOrVoteIsReplaced(String line, String corrupt) throws Exception {
+        try (QuorumNode node = start(5_000)) {
+            TestClusters.createWithOneBroker(node);
+            TestQuorum.await(
+                    "the backup file does not exist", () -> Files.exists(directory.resolve(RaftStateBackup.FILE)));
+        }
+        Path vote = RaftDirectory.current(directory).resolve("raft-meta");
+        Files.writeString(vote, Files.readString(vote).replaceAll(line, corrupt));
+
+        try (QuorumNode node = start(5_000)) {
+            assertThat(node.info().leaderEpoch())
+                    .as("a term in which it cannot have voted")
+                    .isGreaterThan(100);
+        }
+    }
+
+    @Test
+    void lostEntriesAreDetectedWithoutACleanShutdown() throws Exception {
+        Path end = directory.resolve(MetadataFiles.END_FILE);
+        byte[] whileRunning;
+        try (QuorumNode node = start(5_000)) {
+            TestClusters.createWithOneBroker(node);
+            TestQuorum.await("the end of the log is not recorded", () -> Files.exists(end));
+            whileRunning = Files.readAllBytes(end);
+        }
+        Files.write(end, whileRunning);
+        Files.delete(RaftDirectory.current(directory).resolve("log_inprogress_0"));
+
+        assertThatThrownBy(() -> start(5_000)).hasMessageContaining("has lost entries");
     }
 
     @Test
