@@ -17,12 +17,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the topics that were deleted before this broker became a shard's leader, but still have data. Clients cannot see
  * such data, so the sweep checks one slice per second, and does not compete with them after a start or a failover.
+ * It starts again if a full disk has prevented a deletion, and repeats a slice that it could not read.
  *
  * <p>Owned by the shard thread; slices are read in the background.
  */
 final class DeletedTopicSweep {
     static final int TOPICS_PER_SLICE = 2_000;
     static final long PAUSE_MS = 1_000;
+    static final long RETRY_MS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicSweep.class);
 
@@ -37,6 +39,9 @@ final class DeletedTopicSweep {
 
     /** Null unless the sweep is pausing. */
     private Slice next;
+
+    private long electionVersion;
+    private int slicesInFlight;
 
     /** @param newest supplies this broker's latest image, which is as new as any image that has validated an append */
     DeletedTopicSweep(
@@ -54,6 +59,7 @@ final class DeletedTopicSweep {
 
     /** Starts a sweep before the epoch's first append. The image must show this broker as the leader. */
     void start(ClusterImage image) {
+        electionVersion = image.version();
         next = null;
         if (host.leaderEpoch() >= 0 && log.partitions().size() > 0) {
             read(image, new Slice(host.leaderEpoch(), image.version(), Uuid.ZERO_UUID, 0));
@@ -61,6 +67,9 @@ final class DeletedTopicSweep {
     }
 
     void tick(long nowMs) {
+        if (next == null && slicesInFlight == 0 && host.leaderEpoch() >= 0 && deletions.takeDeferred()) {
+            next = new Slice(host.leaderEpoch(), electionVersion, Uuid.ZERO_UUID, nowMs + RETRY_MS);
+        }
         if (next == null || nowMs < next.dueMs() || next.leaderEpoch() != host.leaderEpoch()) {
             return;
         }
@@ -80,6 +89,7 @@ final class DeletedTopicSweep {
         } catch (SegmentDeletedException e) {
             return; // the log is closed
         }
+        slicesInFlight++;
         background.execute(() -> {
             Set<Uuid> missing = new LinkedHashSet<>();
             Consumer<Uuid> check = topic -> {
@@ -92,9 +102,12 @@ final class DeletedTopicSweep {
                     table.forEachCachedTopic(check);
                 }
                 table.forEachStoredTopic(slice.from(), TOPICS_PER_SLICE, check)
-                        .ifPresent(rest -> host.submit(nowMs -> pause(slice, rest, nowMs)));
+                        .ifPresent(rest -> host.submit(nowMs -> pause(slice, rest, nowMs + PAUSE_MS)));
             } catch (IOException e) {
                 LOG.warn("event=deleted_topic_scan_failed shard={}", host.shardId(), e);
+                host.submit(nowMs -> pause(slice, slice.from(), nowMs + RETRY_MS));
+            } finally {
+                host.submit(nowMs -> slicesInFlight--);
             }
             if (!missing.isEmpty()) {
                 host.submit(nowMs -> deletions.deleteTopics(missing.iterator(), nowMs));
@@ -102,9 +115,9 @@ final class DeletedTopicSweep {
         });
     }
 
-    private void pause(Slice done, Uuid rest, long nowMs) {
+    private void pause(Slice done, Uuid rest, long dueMs) {
         if (done.leaderEpoch() == host.leaderEpoch()) {
-            next = new Slice(done.leaderEpoch(), done.minVersion(), rest, nowMs + PAUSE_MS);
+            next = new Slice(done.leaderEpoch(), done.minVersion(), rest, dueMs);
         }
     }
 }

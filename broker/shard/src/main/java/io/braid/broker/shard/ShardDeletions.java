@@ -31,6 +31,8 @@ final class ShardDeletions {
     private final RetentionChecks checks;
     private final ShardRetention retention;
 
+    private boolean deferred;
+
     ShardDeletions(
             TransactionParticipant.Host host,
             ShardStore log,
@@ -99,14 +101,24 @@ final class ShardDeletions {
             replica.appendTopicDeleted(topicId, nowMs);
             host.onControlEntry();
         } catch (LogFullException e) {
-            LOG.warn(
-                    "event=topic_deletion_deferred shard={} topic={} reason=\"{}\"",
-                    host.shardId(),
-                    topicId,
-                    e.getMessage());
+            if (!deferred) {
+                LOG.warn(
+                        "event=topic_deletion_deferred shard={} topic={} reason=\"{}\"",
+                        host.shardId(),
+                        topicId,
+                        e.getMessage());
+            }
+            deferred = true;
         } catch (IOException | RuntimeException e) {
             host.goOffline(e);
         }
+    }
+
+    /** Returns whether a full disk has prevented a topic's deletion since the last call. {@link DeletedTopicSweep} retries it. */
+    boolean takeDeferred() {
+        boolean any = deferred;
+        deferred = false;
+        return any;
     }
 
     /** Starts a retention check; see {@link ShardRetention}. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -47,6 +48,32 @@ class DeletedTopicSweepTest {
             shard.settle();
             assertThat(withoutData(shard)).containsExactly(1, DeletedTopicSweep.TOPICS_PER_SLICE + 1, TOPICS - 1);
         }
+    }
+
+    @Test
+    void deletionThatMeetsAFullDiskIsRetriedInTheSameEpoch(@TempDir Path dir) throws Exception {
+        try (ManualShard shard =
+                new ManualShard(dir, 1, new WithoutMoves(imageOf(1, IntStream.of(2)), new MoveWork(), null))) {
+            shard.assign(ManualShard.assignment(1, 0, 1));
+            var unused = shard.append(batch(1), batch(2));
+            shard.reopen();
+            shard.diskFull = true;
+            shard.assign(ManualShard.assignment(1, 0, 1));
+
+            shard.host.onTopicsDeleted(Set.of(new Uuid(1, 1)), shard.nowMs);
+            awaitRetry(shard);
+            assertThat(withoutData(shard)).doesNotContain(1, 2);
+
+            shard.diskFull = false;
+            awaitRetry(shard);
+            assertThat(withoutData(shard)).contains(1).doesNotContain(2);
+        }
+    }
+
+    private static void awaitRetry(ManualShard shard) {
+        shard.advance(DeletedTopicSweep.PAUSE_MS);
+        shard.advance(DeletedTopicSweep.RETRY_MS);
+        shard.settle();
     }
 
     private static List<Integer> withoutData(ManualShard shard) throws IOException {

@@ -15,6 +15,11 @@ import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.CachedPages;
+import io.braid.log.disk.DiskDriver;
+import io.braid.log.disk.DocumentQueue;
+import io.braid.log.disk.SegmentStore;
+import io.braid.log.disk.SharedMemory;
 import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -48,6 +53,7 @@ final class ManualShard implements AutoCloseable {
     private final Path path;
     private final LogDirectory directory;
     ShardHost host;
+    boolean diskFull;
     long nowMs = 1_700_000_000_000L;
 
     /** The stamp with which the coordinator responds to joins. */
@@ -64,7 +70,11 @@ final class ManualShard implements AutoCloseable {
         this.directory = LogDirectory.open(
                 path,
                 LogConfig.defaults().withSegmentBytes(1 << 20, 1 << 20).withState(budget, LogFormats.newest()),
-                LogListener.NONE);
+                LogListener.NONE,
+                SegmentStore.LOCAL,
+                NodeRuntime.SYSTEM,
+                new Disk(),
+                SharedMemory.NONE);
         directory.pollSpace();
         open();
     }
@@ -201,5 +211,28 @@ final class ManualShard implements AutoCloseable {
         settle();
         host.close();
         directory.close();
+    }
+
+    /** The real disk, which has no space for new segments while {@link #diskFull} is set. */
+    private final class Disk implements DiskDriver {
+        @Override
+        public long usableSpace(Path file) throws IOException {
+            return diskFull ? 1 : LogDirectory.SYSTEM_DRIVER.usableSpace(file);
+        }
+
+        @Override
+        public boolean allocate(Path file, long from, long bytes) throws IOException {
+            return LogDirectory.SYSTEM_DRIVER.allocate(file, from, bytes);
+        }
+
+        @Override
+        public DocumentQueue openQueue(Path queue, int firstSegment) throws IOException {
+            return LogDirectory.SYSTEM_DRIVER.openQueue(queue, firstSegment);
+        }
+
+        @Override
+        public CachedPages openCached(Path file) throws IOException {
+            return LogDirectory.SYSTEM_DRIVER.openCached(file);
+        }
     }
 }
