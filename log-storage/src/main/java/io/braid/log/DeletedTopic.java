@@ -51,7 +51,7 @@ final class DeletedTopic {
         tables.producers.forEachCached(row, producer -> {
             fields[count]++;
             add(tables.producers.producerId(producer));
-            add(tables.producers.epoch(producer));
+            add(pack(tables.producers.firstSequence(producer), tables.producers.epoch(producer)));
             add(pack(tables.producers.lastSequence(producer), tables.producers.lastOffsetDelta(producer)));
             add(tables.producers.lastOffset(producer));
             add(tables.producers.timestampMs(producer));
@@ -88,7 +88,7 @@ final class DeletedTopic {
             long producers = fields[i + 5];
             i += 6;
             for (; producers > 0; producers--, i += 5) {
-                tables.producers.put(
+                int producer = tables.producers.put(
                         row,
                         fields[i],
                         (short) fields[i + 1],
@@ -96,6 +96,7 @@ final class DeletedTopic {
                         fields[i + 3],
                         (int) fields[i + 2],
                         fields[i + 4]);
+                tables.producers.setFirstSequence(producer, (int) (fields[i + 1] >> 32));
             }
         }
     }

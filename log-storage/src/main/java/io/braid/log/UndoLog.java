@@ -39,7 +39,7 @@ final class UndoLog {
     private static final int LAST_OFFSET = 8;
     private static final int TIMESTAMP = 9;
     private static final int SEQUENCE_AND_DELTA = 10;
-    private static final int PRODUCER_EPOCH = 11; // NO_PRODUCER if the producer was unknown
+    private static final int PRODUCER_EPOCH = 11; // with the first sequence, or NO_PRODUCER
     // A copy's record has its CopyState in place of the producer.
     private static final int COPIED_END = 7;
     private static final int EPOCH_AND_CRC = 8;
@@ -111,7 +111,9 @@ final class UndoLog {
         ring[at + NEWEST] =
                 DeletedTopic.pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row));
         ring[at + PRODUCER_ID] = producerId;
-        ring[at + PRODUCER_EPOCH] = producer == NONE ? NO_PRODUCER : tables.producers.epoch(producer);
+        ring[at + PRODUCER_EPOCH] = producer == NONE
+                ? NO_PRODUCER
+                : DeletedTopic.pack(tables.producers.firstSequence(producer), tables.producers.epoch(producer));
         if (producer != NONE) {
             ring[at + LAST_OFFSET] = tables.producers.lastOffset(producer);
             ring[at + TIMESTAMP] = tables.producers.timestampMs(producer);
@@ -276,7 +278,7 @@ final class UndoLog {
         if (ring[at + PRODUCER_EPOCH] == NO_PRODUCER) {
             tables.producers.remove(row, producerId);
         } else {
-            tables.producers.put(
+            int producer = tables.producers.put(
                     row,
                     producerId,
                     (short) ring[at + PRODUCER_EPOCH],
@@ -284,6 +286,7 @@ final class UndoLog {
                     ring[at + LAST_OFFSET],
                     (int) ring[at + SEQUENCE_AND_DELTA],
                     ring[at + TIMESTAMP]);
+            tables.producers.setFirstSequence(producer, (int) (ring[at + PRODUCER_EPOCH] >> 32));
         }
     }
 }

@@ -20,7 +20,9 @@ final class ProducerRow {
     /** The generation of the last change; see {@link Generations}. */
     static final int GENERATION = 42;
 
-    static final int BYTES = 46;
+    static final int FIRST_SEQUENCE = 46;
+
+    static final int BYTES = 50;
 
     private ProducerRow() {}
 

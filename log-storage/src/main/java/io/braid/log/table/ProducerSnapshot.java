@@ -30,6 +30,7 @@ record ProducerSnapshot(RowView rows, long expiredBeforeMs) {
                 rows.getInt(row, ProducerRow.LAST_SEQUENCE),
                 rows.getLong(row, ProducerRow.LAST_OFFSET),
                 rows.getInt(row, ProducerRow.LAST_OFFSET_DELTA),
-                rows.getLong(row, ProducerRow.TIMESTAMP));
+                rows.getLong(row, ProducerRow.TIMESTAMP),
+                rows.getInt(row, ProducerRow.FIRST_SEQUENCE));
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.log.table;
 
 import static io.braid.log.table.ProducerRow.EPOCH;
+import static io.braid.log.table.ProducerRow.FIRST_SEQUENCE;
 import static io.braid.log.table.ProducerRow.GENERATION;
 import static io.braid.log.table.ProducerRow.LAST_OFFSET;
 import static io.braid.log.table.ProducerRow.LAST_OFFSET_DELTA;
@@ -87,6 +88,7 @@ public final class ProducerTable {
                     state.lastOffset(),
                     state.lastOffsetDelta(),
                     state.timestampMs());
+            setFirstSequence(row, state.firstSequence());
         }
         return row;
     }
@@ -95,6 +97,7 @@ public final class ProducerTable {
         int row = allocate();
         rows.setLong(row, PRODUCER_ID, producerId);
         rows.setInt(row, GENERATION, Generations.LOADED);
+        setFirstSequence(row, 0);
         insert(partitionRow, row);
         cachedRows++;
         return row;
@@ -123,8 +126,7 @@ public final class ProducerTable {
             long lastOffset,
             int lastOffsetDelta,
             long timestampMs) {
-        int row = cached(partitionRow, producerId);
-        row = row == NONE ? add(partitionRow, producerId) : row;
+        int row = cachedOrAdded(partitionRow, producerId);
         set(row, epoch, lastSequence, lastOffset, lastOffsetDelta, timestampMs);
         onChanged(partitionRow, row);
         return row;
@@ -164,8 +166,8 @@ public final class ProducerTable {
         }
         short epoch = BatchHeader.producerEpoch(buffer, at);
         long timestampMs = Math.max(nowMs, BatchHeader.maxTimestamp(buffer, at));
+        int known = find(partitionRow, producerId);
         if (BatchHeader.isControl(buffer, at)) {
-            int known = find(partitionRow, producerId);
             if (known == NONE || epoch <= epoch(known)) {
                 if (known != NONE) {
                     rows.setLong(known, TIMESTAMP, timestampMs);
@@ -174,14 +176,44 @@ public final class ProducerTable {
                 return;
             }
         }
-        put(
-                partitionRow,
-                producerId,
+        int firstSequence = firstSequenceWith(known, epoch, BatchHeader.baseSequence(buffer, at));
+        int row = known == NONE ? cachedOrAdded(partitionRow, producerId) : known;
+        set(
+                row,
                 epoch,
                 BatchHeader.lastSequence(buffer, at),
                 BatchHeader.lastOffset(buffer, at),
                 BatchHeader.lastOffsetDelta(buffer, at),
                 timestampMs);
+        setFirstSequence(row, firstSequence);
+        onChanged(partitionRow, row);
+    }
+
+    private int cachedOrAdded(int partitionRow, long producerId) {
+        int row = cached(partitionRow, producerId);
+        return row == NONE ? add(partitionRow, producerId) : row;
+    }
+
+    private int firstSequenceWith(int known, short epoch, int baseSequence) {
+        if (known == NONE || epoch != epoch(known) || baseSequence != ((lastSequence(known) + 1) & Integer.MAX_VALUE)) {
+            return Math.max(0, baseSequence);
+        }
+        // A distant start is forgotten before the sequence wraps around to it.
+        int distance = (baseSequence - firstSequence(known)) & Integer.MAX_VALUE;
+        return distance > Integer.MAX_VALUE / 2 ? 0 : firstSequence(known);
+    }
+
+    /**
+     * Returns the sequence from which this log has appended all of the producer's batches. It is above 0 if the partition did not
+     * know the producer, and accepted a batch from the middle of its sequence.
+     */
+    public int firstSequence(int row) {
+        return rows.getInt(row, FIRST_SEQUENCE);
+    }
+
+    /** Completes a {@link #put}. */
+    public void setFirstSequence(int row, int sequence) {
+        rows.setInt(row, FIRST_SEQUENCE, sequence);
     }
 
     private int allocate() {

@@ -17,8 +17,8 @@ import java.io.IOException;
  *                                     of CheckpointFormat's section 6 (signed). Only for a copy, all signed but the
  *                                     fifth: log end offset minus the end of the copies; the last copy's source epoch,
  *                                     CRC and maximum timestamp; time of completeness in seconds; fault
- * Topic id, partition + 1,          Timestamp, epoch (signed), last sequence (signed), last offset, last offset delta
- *   producer id + 1
+ * Topic id, partition + 1,          Timestamp, epoch (signed), last sequence (signed), last offset, last offset delta,
+ *   producer id + 1                   first sequence unless it is 0
  * </pre>
  */
 final class StateEntries {
@@ -126,12 +126,13 @@ final class StateEntries {
     }
 
     static StateValue write(StateValue value, ProducerState state) {
-        return value.clear()
+        value.clear()
                 .put(state.timestampMs())
                 .putSigned(state.epoch())
                 .putSigned(state.lastSequence())
                 .put(state.lastOffset())
                 .put(state.lastOffsetDelta());
+        return state.firstSequence() == 0 ? value : value.put(state.firstSequence());
     }
 
     static ProducerState readProducer(StateKey key, StateValue value) {
@@ -142,7 +143,8 @@ final class StateEntries {
                 (int) value.getSigned(),
                 value.get(),
                 (int) value.get(),
-                timestampMs);
+                timestampMs,
+                value.remaining() == 0 ? 0 : (int) value.get());
     }
 
     /** Returns a filter that deletes the producers with a timestamp before the given one. */

@@ -53,7 +53,8 @@ class ProducerTableTest {
                             .isEqualTo(model.get(partition).get(producerId));
                 default -> {
                     ProducerState state = new ProducerState(
-                            producerId, (short) step, step * 7, step * 1_000_000_007L, step & 63, nowMs);
+                            producerId, (short) step, step * 7, step * 1_000_000_007L, step & 63, nowMs, (int)
+                                    (producerId & 3));
                     put(tables, partition, state);
                     model.get(partition).put(producerId, state);
                 }
@@ -70,7 +71,7 @@ class ProducerTableTest {
     }
 
     private static void put(LogTables tables, int partition, ProducerState state) {
-        tables.producers.put(
+        int row = tables.producers.put(
                 tables.partitions.findOrAdd(9, 9, partition),
                 state.producerId(),
                 state.epoch(),
@@ -78,6 +79,7 @@ class ProducerTableTest {
                 state.lastOffset(),
                 state.lastOffsetDelta(),
                 state.timestampMs());
+        tables.producers.setFirstSequence(row, state.firstSequence());
     }
 
     private static ProducerState find(LogTables tables, int partition, long producerId) {
@@ -89,10 +91,10 @@ class ProducerTableTest {
     void idleProducersOfABusyPartitionLeaveMemoryButAreNotForgotten() throws IOException {
         LogTables tables = new LogTables(new StateBudget(1 << 20), 42);
         for (long producerId = 0; producerId < 100_000; producerId++) {
-            put(tables, 0, new ProducerState(producerId, (short) 0, (int) producerId, producerId, 0, 1));
+            put(tables, 0, new ProducerState(producerId, (short) 0, (int) producerId, producerId, 0, 1, 0));
         }
         flush(tables);
-        put(tables, 0, new ProducerState(7, (short) 1, 0, 100_000, 0, 2));
+        put(tables, 0, new ProducerState(7, (short) 1, 0, 100_000, 0, 2, 0));
 
         tables.eviction().evictAll();
 

@@ -209,9 +209,9 @@ final class BatchStaging {
             // A copied batch can have the same producer id, epoch and sequences.
             boolean own = original.isPresent()
                     && (unclear || original.getAsLong() >= store.partitions().copiedEnd(row));
-            if (own && (!unclear || SequenceCheck.isShortlyAfter(newest, lastSequence))) {
-                // The search gives up if very many producers write to one partition. Sequences have no gaps, so the
-                // batch is most likely in the log. Clients treat the result as a success with an unknown offset.
+            int oldest = store.producers().firstSequence(known);
+            if (own && (!unclear || SequenceCheck.isWithin(oldest, newest, firstSequence, lastSequence))) {
+                // If the search gave up, the client receives a success with an unknown offset.
                 duplicate(append, row, original.getAsLong());
             } else {
                 outOfOrder(append, producerId, firstSequence, "after " + newest);

@@ -48,6 +48,17 @@ final class SequenceCheck {
         return distance > 0 && distance < MAX_IN_FLIGHT_RECORDS;
     }
 
+    /**
+     * Returns whether a batch is a recent part of the sequences that the log has appended without a gap.
+     *
+     * @param oldest see {@link io.braid.log.table.ProducerTable#firstSequence}
+     */
+    static boolean isWithin(int oldest, int newest, int firstSequence, int lastSequence) {
+        return isShortlyAfter(newest, lastSequence)
+                && (oldest == 0
+                        || ((newest - firstSequence) & Integer.MAX_VALUE) <= ((newest - oldest) & Integer.MAX_VALUE));
+    }
+
     /** Returns the sequence that is {@code by} steps after {@code sequence}. */
     static int next(int sequence, int by) {
         return (int) ((sequence + (long) by) & Integer.MAX_VALUE);
