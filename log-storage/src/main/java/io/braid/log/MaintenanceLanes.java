@@ -13,6 +13,7 @@ import io.braid.log.index.SegmentIndexWriter;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.merge.LiveManifest;
 import io.braid.log.merge.Merger;
+import io.braid.log.recovery.DeletedRanges;
 import io.braid.log.recovery.IndexRepair;
 import io.braid.log.retention.DeadSegments;
 import io.braid.log.retention.ReclaimSignal;
@@ -62,6 +63,7 @@ final class MaintenanceLanes {
     private final Queue<Sealed> sealed = new ConcurrentLinkedQueue<>();
     private final Queue<List<Segment>> dead = new ConcurrentLinkedQueue<>();
 
+    private volatile DeletedRanges deleted;
     private volatile boolean stopped;
     /** Incremented by {@link #stop}, which cancels the tasks handed out earlier. */
     private final AtomicInteger round = new AtomicInteger();
@@ -113,7 +115,8 @@ final class MaintenanceLanes {
     }
 
     /** Starts after recovery. */
-    void start(SegmentManifest recovered) throws IOException {
+    void start(SegmentManifest recovered, DeletedRanges deletedRanges) throws IOException {
+        deleted = deletedRanges;
         unflushedSinceMs = -1;
         reclaimSeen = -1;
         pendingSearch = null;
@@ -127,7 +130,7 @@ final class MaintenanceLanes {
 
     /** Like {@link #start}, after a truncation that kept the log open. */
     void restart() throws IOException {
-        exclusively(() -> start(manifest.current())); // the archive may be changing the manifest
+        exclusively(() -> start(manifest.current(), deleted)); // the archive may be changing the manifest
     }
 
     /** Waits for the running housekeeping task. Pending and new tasks do nothing until {@link #start}. */
@@ -338,6 +341,7 @@ final class MaintenanceLanes {
         } else {
             SegmentIndexWriter.write(index, info, rolled.partitions(), rolled.rows(), older);
         }
+        deleted.save();
         return info;
     }
 
@@ -346,6 +350,9 @@ final class MaintenanceLanes {
         boolean newest = search.isNewest(removed);
         int lastOrdinal = newest ? removed.get(removed.size() - 1).lastOrdinal() : -1;
         removed.addAll(search.findCompacted());
+        if (checkpoints.oldestLsn() > 0) {
+            deleted.save(); // a copied or upgraded log may never seal another segment
+        }
         if (removed.isEmpty() || pins.isPinned()) {
             return;
         }
@@ -354,6 +361,12 @@ final class MaintenanceLanes {
         if (newest) {
             flusher.beforeDeletingNewest(lastOrdinal);
         }
+        for (Segment segment : removed) {
+            if (segment.ordinal() < SegmentManifest.FIRST_COMPACTED) {
+                deleted.add(segment.firstLsn(), segment.endLsn());
+            }
+        }
+        deleted.save();
         merger.removeFromManifest(removed, newest);
         for (Segment segment : removed) {
             segment.delete();

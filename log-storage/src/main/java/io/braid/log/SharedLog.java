@@ -607,7 +607,7 @@ public final class SharedLog implements AutoCloseable {
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
         checkpoints.start(recovered.replayedBytes());
-        maintenance.start(recovered.manifest());
+        maintenance.start(recovered.manifest(), recovered.deleted());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();
     }

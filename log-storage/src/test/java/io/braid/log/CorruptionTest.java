@@ -168,6 +168,49 @@ class CorruptionTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void segmentThatIsMissingWithItsIndexBelowTheCheckpointIsAGap(int missing) throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            for (int i = 0; i < 4; i++) {
+                log.append(0, 1, 100);
+                log.reopen();
+            }
+            Path segment = new LogFiles(log.path.resolve("shards/0"))
+                    .sealedSegments()
+                    .get(missing)
+                    .path();
+            Files.delete(segment);
+            Files.delete(LogFiles.index(segment));
+            reopenWithoutInspection(log);
+
+            for (int restart = 0; restart < 2; restart++) {
+                assertThat(log.log.lostEntries().map(gap -> List.of(gap.fromLsn(), gap.toLsn())))
+                        .hasValue(List.of((long) missing, missing + 1L));
+                assertThat(offsets(log, 0)).hasSize(3).doesNotContain((long) missing);
+                reopenWithoutInspection(log);
+            }
+        }
+    }
+
+    @Test
+    void segmentThatRetentionDeletedIsNoGap() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            for (int partition = 0; partition < 4; partition++) {
+                log.append(partition, 1, 100);
+                log.reopen();
+            }
+            EntryBatch deletion = new EntryBatch();
+            deletion.addLogStart(LogFixture.TOPIC, 1, 1, 0, 1);
+            log.append(deletion);
+            log.maintain();
+            log.kill(temp.resolve("killed"));
+
+            assertThat(log.events.corruptions).isEmpty();
+            assertThat(Files.readString(log.path.resolve("shards/0/deleted"))).startsWith("lsns=1-2\nversion=1\ncrc=");
+        }
+    }
+
     @Test
     void recoveryContinuesAfterZeroedPage() throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {

@@ -6,9 +6,11 @@ package io.braid.log.config;
  */
 public final class LogFormats {
     private volatile boolean newest;
+    private volatile boolean deletedRanges;
 
     private LogFormats(boolean newest) {
         this.newest = newest;
+        this.deletedRanges = newest;
     }
 
     public static LogFormats newest() {
@@ -26,5 +28,14 @@ public final class LogFormats {
 
     public boolean allowsNewest() {
         return newest;
+    }
+
+    /** Lets logs record their deleted segments. Release 0.4.0 would leave that record outdated after a rollback. */
+    public void allowDeletedRanges() {
+        deletedRanges = true;
+    }
+
+    public boolean allowsDeletedRanges() {
+        return deletedRanges;
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.log.recovery;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.LostEntries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,22 @@ import java.util.regex.Pattern;
 final class GapMarker {
     private static final Pattern NAME = Pattern.compile("gap-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})");
 
+    private static final long UNKNOWN_END = 999_999_999_999_999_999L;
+
     private GapMarker() {}
+
+    /** Marks a gap before recovery removes the evidence of it, and before the log's end is known. */
+    static void mark(Path directory, LostEntries gap) throws IOException {
+        Path file = file(directory, gap, UNKNOWN_END);
+        if (!Files.exists(file)) {
+            Files.createFile(file);
+        }
+        DurableFiles.force(directory);
+    }
+
+    private static Path file(Path directory, LostEntries gap, long endLsn) {
+        return directory.resolve("gap-" + gap.fromLsn() + "-" + gap.toLsn() + "-" + endLsn);
+    }
 
     /** Reports an earlier gap, unless the log has continued or was truncated below it, and marks the gap that the report now has. */
     static void reconcile(Path directory, long nextLsn, LossReport report) throws IOException {
@@ -41,7 +57,7 @@ final class GapMarker {
         }
         Optional<Path> current = report.lost()
                 .filter(lost -> lost.toLsn() > lost.fromLsn() && lost.fromLsn() < nextLsn)
-                .map(gap -> directory.resolve("gap-" + gap.fromLsn() + "-" + gap.toLsn() + "-" + nextLsn));
+                .map(gap -> file(directory, gap, nextLsn));
         if (current.isPresent()) {
             if (!outdated.remove(current.get())) {
                 Files.createFile(current.get());

@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,7 @@ public final class LogRecovery {
             long replayedBytes,
             SegmentManifest manifest,
             Optional<LostEntries> lost,
+            DeletedRanges deleted,
             OpenArchive archive) {}
 
     private LogRecovery(LogContext context, int logTag, long producerSeed, RunStore runs) throws IOException {
@@ -165,13 +167,9 @@ public final class LogRecovery {
             replay.resumeAt(archived.archive().state().frontierLsn());
         }
         loadSealed();
-        if (!manifest.lost().containsAll(sealed.incomplete())) {
-            manifest = manifest.withLost(sealed.incomplete());
-            ManifestFile.write(files, manifest, FileStep.NONE);
-            segments.lost(manifest.lost());
-        }
+        addLost(sealed.incomplete());
         loadUnsealed(unsealed);
-        sealed.classifyMissing(tables);
+        List<Segment> dead = sealed.classifyMissing(tables);
         long nextLsn = replay.nextLsn();
         if (nextLsn < from.lsn()) {
             if (nextLsn != EntryReplay.ANY_LSN && manifest.goneLsn() < from.lsn()) {
@@ -186,7 +184,13 @@ public final class LogRecovery {
         archived.finish(tables);
         checkFlushedEnd(nextLsn);
         int nextOrdinal = nextOrdinal(nextLsn);
+        DeletedRanges deleted = new DeletedRanges(context);
+        dead.forEach(segment -> deleted.add(segment.firstLsn(), segment.endLsn()));
+        addLost(findLostSegments(deleted, nextLsn, nextOrdinal));
         GapMarker.reconcile(files.directory(), nextLsn, report);
+        if (deleted.isStored()) {
+            deleted.save();
+        }
         context.events()
                 .onRecovered(
                         context.shard(),
@@ -195,7 +199,47 @@ public final class LogRecovery {
                         replay.bytes(),
                         context.clock().nowNs() - started);
         return new Recovered(
-                tables, segments, nextLsn, nextOrdinal, replay.bytes(), manifest, report.lost(), archived.archive());
+                tables,
+                segments,
+                nextLsn,
+                nextOrdinal,
+                replay.bytes(),
+                manifest,
+                report.lost(),
+                deleted,
+                archived.archive());
+    }
+
+    private void addLost(Collection<SegmentManifest.Lost> lost) throws IOException {
+        if (!manifest.lost().containsAll(lost)) {
+            manifest = manifest.withLost(lost);
+            ManifestFile.write(files, manifest, FileStep.NONE);
+            segments.lost(manifest.lost());
+        }
+    }
+
+    /**
+     * Reports the segments below the checkpoint that left no file although the log did not delete them, and returns their ordinals.
+     * Adds every range without a segment to {@code deleted}, because the {@link GapMarker} remembers a reported one.
+     */
+    private List<SegmentManifest.Lost> findLostSegments(DeletedRanges deleted, long nextLsn, int nextOrdinal) {
+        List<SegmentManifest.Lost> lost = new ArrayList<>();
+        List<Segment> all = segments.all();
+        long fromLsn = archived.archive().state().frontierLsn();
+        int first = segments.list().archived().lastReplaced() + 1;
+        for (int i = 0; i <= all.size(); i++) {
+            Segment next = i < all.size() ? all.get(i) : null;
+            long toLsn = next == null ? nextLsn : next.firstLsn();
+            if (deleted.add(fromLsn, toLsn) && deleted.isStored() && fromLsn < from.lsn()) {
+                report.lost(fromLsn, toLsn, files.directory(), 0, "segments before the checkpoint are missing");
+                lost.add(new SegmentManifest.Lost(first, (next == null ? nextOrdinal : next.ordinal()) - 1));
+            }
+            if (next != null) {
+                fromLsn = Math.max(fromLsn, next.endLsn());
+                first = next.lastOrdinal() + 1;
+            }
+        }
+        return lost;
     }
 
     /** Forgets compacted aborts, which the checkpoint or the replay may list although their markers are gone. */

@@ -120,9 +120,10 @@ final class SealedSegments {
 
     /**
      * Classifies the segments without a file. Those with only dead batches were being deleted; the others are reported
-     * as lost.
+     * as lost. Returns the deleted segments.
      */
-    void classifyMissing(LogTables tables) throws IOException {
+    List<Segment> classifyMissing(LogTables tables) throws IOException {
+        List<Segment> dead = new ArrayList<>();
         for (Segment segment : segments.all()) {
             if (!segment.file().isMissing()) {
                 continue;
@@ -144,8 +145,10 @@ final class SealedSegments {
             } else {
                 segments.remove(List.of(segment));
                 segment.delete();
+                dead.add(segment);
             }
         }
+        return dead;
     }
 
     /**

@@ -49,6 +49,9 @@ final class UnfinishedMerges {
         if (!usable) {
             report.corruption(0, 0, files.manifest(), 0, there ? "manifest: corrupt" : "manifest: missing");
         }
+        if (report.lost().isPresent()) {
+            GapMarker.mark(files.directory(), report.lost().get());
+        }
         Path released = files.directory().resolve(LogFiles.LEGACY_COMPACTED);
         if (!usable || !there || !manifest.equals(read.get()) || Files.exists(released)) {
             ManifestFile.write(files, manifest, FileStep.NONE);

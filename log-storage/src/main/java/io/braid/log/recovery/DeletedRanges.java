@@ -1,0 +1,89 @@
+package io.braid.log.recovery;
+
+import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.files.LogContext;
+import io.braid.log.files.Preallocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The LSN ranges whose segments a log has deleted, which let recovery distinguish a lost segment from a deleted one. A range is
+ * saved before its segment is deleted. A log without the file, such as a new copy, trusts the segments that it has.
+ * Used by one thread at a time; blocks.
+ */
+public final class DeletedRanges {
+    private static final String VERSION = "1";
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
+
+    private final LogContext context;
+    private final Path file;
+    /** Exclusive ends by first LSN. Ranges neither overlap nor touch. */
+    private final TreeMap<Long, Long> ranges = new TreeMap<>();
+
+    private boolean stored;
+    private boolean changed;
+
+    DeletedRanges(LogContext context) throws IOException {
+        this.context = context;
+        this.file = context.files().directory().resolve("deleted");
+        Optional<String> lsns = Files.exists(file)
+                ? CheckedProperties.read(file)
+                        .filter(read -> VERSION.equals(read.getProperty("version")))
+                        .map(read -> read.getProperty("lsns"))
+                : Optional.empty();
+        for (Matcher range = RANGE.matcher(lsns.orElse("")); range.find(); ) {
+            ranges.put(Long.valueOf(range.group(1)), Long.valueOf(range.group(2)));
+        }
+        stored = lsns.isPresent();
+        changed = !stored;
+    }
+
+    /** Returns whether the log has an intact file, and so has recorded every deletion. */
+    boolean isStored() {
+        return stored;
+    }
+
+    /** Adds a range, and returns whether a part of it is new. */
+    public boolean add(long fromLsn, long toLsn) {
+        Map.Entry<Long, Long> before = ranges.floorEntry(fromLsn);
+        if (fromLsn >= toLsn || (before != null && before.getValue() >= toLsn)) {
+            return false;
+        }
+        long first = before != null && before.getValue() >= fromLsn ? before.getKey() : fromLsn;
+        Map<Long, Long> joined = ranges.subMap(first, true, toLsn, true);
+        long end = joined.values().stream().reduce(toLsn, Math::max);
+        joined.clear();
+        ranges.put(first, end);
+        changed = true;
+        return true;
+    }
+
+    /** Makes the ranges durable. A full disk removes the file until the next call, because deletions must continue. */
+    public void save() throws IOException {
+        if (!changed || !(stored || context.config().formats().allowsDeletedRanges())) {
+            return;
+        }
+        String lsns = ranges.entrySet().stream()
+                .map(range -> range.getKey() + "-" + range.getValue())
+                .collect(Collectors.joining(","));
+        try {
+            CheckedProperties.write(file, Map.of("version", VERSION, "lsns", lsns));
+            stored = true;
+            changed = false;
+        } catch (IOException e) {
+            if (!Preallocation.isNoSpace(e)) {
+                throw e;
+            }
+            Files.deleteIfExists(file);
+            DurableFiles.force(file.getParent());
+        }
+    }
+}
