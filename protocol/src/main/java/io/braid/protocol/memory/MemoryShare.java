@@ -53,7 +53,7 @@ public enum MemoryShare {
     TOPIC_NAMES(SOFT, "Topic names for views", fraction(1, 16).atMostMib(1024)),
 
     STORED_COORDINATORS(CEILING, "Stored coordinator state that a broker loads", percent(60)),
-    STORED_BATCH(CEILING, "Decompression of one batch that a larger heap accepted", percent(25)),
+    STORED_BATCH(CEILING, "Decompression of one batch in Braid's consumer", percent(25)),
     PATTERN_MATCHES(CEILING, "Topic names while a group resolves a pattern", fraction(1, 8)),
     JSON_PAYLOADS(
             CEILING, "Large JSON payloads during validation", fraction(1, 8).atLeastMib(64)),

@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  */
 final class CodecMemory {
     private static final long SNAPPY_MAGIC = 0x82534E4150505900L; // 0x82 "SNAPPY" 0x00
-    private static final int SNAPPY_HEADER_BYTES = 16;
+    static final int SNAPPY_HEADER_BYTES = 16;
     /** A copy of up to 64 bytes is encoded in 3, so a block expands to at most 22 times its size. */
     private static final long SNAPPY_MAX_RATIO = 22;
 
@@ -49,7 +49,7 @@ final class CodecMemory {
 
     /** Supports snappy-java's framing (a header, then blocks with a 4-byte length each) and librdkafka's single raw block. */
     private static long snappy(ByteBuffer data) throws IOException {
-        if (data.limit() < Long.BYTES || data.getLong(0) != SNAPPY_MAGIC) {
+        if (!isFramedSnappy(data)) {
             return snappyBlock(data) + data.limit(); // the library doubles its input buffer until the block fits
         }
         long bytes = 0;
@@ -59,6 +59,10 @@ final class CodecMemory {
             at += Integer.BYTES + block.limit();
         }
         return bytes;
+    }
+
+    static boolean isFramedSnappy(ByteBuffer data) {
+        return data.limit() >= Long.BYTES && data.getLong(0) == SNAPPY_MAGIC;
     }
 
     /** A block starts with its decompressed length as a varint. The library holds both forms of the block on the heap. */

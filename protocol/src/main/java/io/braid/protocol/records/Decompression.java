@@ -20,10 +20,8 @@ import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
  * closed, and opening one blocks while the budget is exhausted. A thread must therefore hold only one stream at a time, and an event
  * loop must not open a compressed batch. Thread-safe.
  *
- * <p>A stored batch can exceed the budget if a broker with a larger heap accepted it, and is then decompressed alone.
- * If a snappy block exceeds a quarter of the heap, only ordinary fetches can serve the batch. Until you raise the
- * heap, the cleaner stops before it ({@code event=compaction_skipped}), views and timestamp lookups return
- * KAFKA_STORAGE_ERROR, and {@code braid log inspect --records} skips it.
+ * <p>A broker with a larger heap may have stored a batch that a request could not carry here. Its snappy blocks are then decoded
+ * through a {@link WindowedSnappy window} within the budget. A zstd window is native memory, and one above the budget is used alone.
  */
 public final class Decompression {
     /** The limit on consecutive empty gzip members, because the JDK's gzip stream recurses once for each. */
@@ -57,14 +55,18 @@ public final class Decompression {
     /**
      * Opens the records of a batch. Reads from the stream should be large, because it may be unbuffered.
      *
-     * @param records the bytes after the batch header, between position and limit; the stream advances the position
+     * @param records the bytes after the batch header, between position and limit; the stream may advance the position
      * @throws DecompressionLimitException if the codec would need too much memory
      */
     public static InputStream open(CompressionType codec, ByteBuffer records, Source source, BufferSupplier buffers)
             throws IOException {
         long bytes = CodecMemory.of(codec, records);
-        MemoryShare share = source == Source.REQUEST ? MemoryShare.DECOMPRESSION : MemoryShare.STORED_BATCH;
-        long limit = source == Source.REQUEST ? BUDGET_BYTES : STORED_BYTES;
+        boolean windowed = source == Source.LOG && codec == CompressionType.SNAPPY && bytes > BUDGET_BYTES;
+        if (windowed) {
+            bytes = WindowedSnappy.windowBytes(records);
+        }
+        MemoryShare share = source == Source.FETCH ? MemoryShare.STORED_BATCH : MemoryShare.DECOMPRESSION;
+        long limit = source == Source.FETCH ? STORED_BYTES : BUDGET_BYTES;
         // A zstd window is at most 128 MiB of native memory, so the heap never prevents reading a stored zstd batch.
         if (bytes > limit && (source == Source.REQUEST || codec != CompressionType.ZSTD)) {
             throw new DecompressionLimitException("the " + codec.name + " data needs " + bytes
@@ -72,12 +74,12 @@ public final class Decompression {
                     + "% of the heap). Use smaller batches or a larger heap");
         }
         if (source == Source.FETCH || bytes <= UNCOUNTED_BYTES) {
-            return decoder(codec, records, buffers);
+            return windowed ? new WindowedSnappy(records, (int) bytes) : decoder(codec, records, buffers);
         }
         Reserved stream = new Reserved((int) (Math.min(bytes, BUDGET_BYTES) >> 10));
         boolean opened = false;
         try {
-            stream.wrap(decoder(codec, records, buffers));
+            stream.wrap(windowed ? new WindowedSnappy(records, (int) bytes) : decoder(codec, records, buffers));
             opened = true;
             return stream;
         } finally {
