@@ -122,7 +122,11 @@ final class ConsumerHeartbeat {
         }
         if (hasNoRoomForTopics(updated.regex())) {
             updater.refresh(); // resolves the expression again if the metadata has changed
-            return outOfMemory();
+            return group.regexState().unstorable.contains(updated.regex())
+                    ? errorResponse(
+                            Errors.GROUP_MAX_SIZE_REACHED,
+                            "The pattern matches more topics than a group can store. Use a narrower pattern, a view, or Braid's consumer with a pattern that it can scan.")
+                    : outOfMemory();
         }
         boolean full = request.rebalanceTimeoutMs() >= 0
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
@@ -134,8 +138,9 @@ final class ConsumerHeartbeat {
     private boolean hasNoRoomForTopics(String regex) {
         List<String> topics = group.regexTopics(regex);
         return group.regexState().tooLarge.contains(regex)
-                && (topics.isEmpty()
-                        || (SlotMembers.isSlots(topics) && !group.slots().accepts(memberId)));
+                && (SlotMembers.isSlots(topics)
+                        ? !group.slots().accepts(memberId)
+                        : (topics.isEmpty() || group.regexState().unstorable.contains(regex)));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.MemberSubscription.Classic;
 import io.braid.controller.UnknownFormatException;
+import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -257,8 +258,20 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
      * @param topics the sorted topic names
      */
     record RegexResolved(String groupId, String subject, List<String> topics) implements ConsumerRecord {
+        /** Leaves room in the largest log entry for the key, and for the records that precede this one in its batch. */
+        private static final int MAX_BYTES = EntryBatch.MAX_BATCH_BYTES - (1 << 20);
+
+        /** A topic id with one range, in both the assigned and the revoked partitions of a member's record. */
+        private static final int ASSIGNMENT_BYTES = 48;
+
         public RegexResolved {
             topics = List.copyOf(topics);
+        }
+
+        /** Returns whether the names fit in one log entry, and so does their assignment to one member. */
+        static boolean isStorable(List<String> topics) {
+            return topics.size() <= MAX_BYTES / ASSIGNMENT_BYTES
+                    && topics.stream().mapToLong(name -> name.length() + 2L).sum() <= MAX_BYTES;
         }
 
         @Override

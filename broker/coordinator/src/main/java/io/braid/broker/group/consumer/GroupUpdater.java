@@ -75,13 +75,19 @@ final class GroupUpdater extends Rebalancer {
         }
     }
 
-    /** Returns whether the matches fit in memory. If not, the expression keeps its previous topics until the metadata changes. */
+    /** Returns whether the matches fit in memory and in the log. If not, the expression keeps its previous topics until the metadata changes. */
     private boolean admitsMatches(String regex, RegexResolution.Topics matches) {
         List<String> before = group.regexTopics(regex);
+        boolean storable = RegexResolved.isStorable(matches.all());
+        if (storable) {
+            group.regexState().unstorable.remove(regex);
+        } else {
+            group.regexState().unstorable.add(regex);
+        }
         long moreBytes = matches.truncated()
                 ? context.memory().ceilingBytes() + 1
                 : GroupFootprint.growthOfPattern(regex, before, matches.all());
-        if (admits(moreBytes, before != null && !before.isEmpty())) {
+        if (storable && admits(moreBytes, before != null && !before.isEmpty())) {
             group.regexState().tooLarge.remove(regex);
             return true;
         }

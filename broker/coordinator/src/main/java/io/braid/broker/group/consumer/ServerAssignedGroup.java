@@ -58,6 +58,9 @@ final class ServerAssignedGroup extends AssignedGroup {
 
         /** Expressions whose latest matches did not fit in memory. */
         final Set<String> tooLarge = new HashSet<>();
+
+        /** The subset whose matches did not fit in a log entry, which more memory would not fix. */
+        final Set<String> unstorable = new HashSet<>();
     }
 
     private final ConsumerGroupConfig config;
@@ -231,6 +234,7 @@ final class ServerAssignedGroup extends AssignedGroup {
         } else if (record instanceof Removed removed && removed.type() == ConsumerRecord.REGEX) {
             footprint().onPattern(removed.subject(), regexTopics.remove(removed.subject()), null);
             regexState.tooLarge.remove(removed.subject());
+            regexState.unstorable.remove(removed.subject());
             regexState.matchesByPrincipal.remove(removed.subject());
         } else {
             super.apply(record);

@@ -14,8 +14,8 @@
  *
  * <p>Limitations: A consumer-protocol member can commit with an older epoch for partitions that it still owns
  * (KIP-1251), but that history is lost when the coordinator moves. A group whose stored regular expression exceeds the
- * resource limits keeps its topics, but matches no new ones. An unscanned pattern that matches millions of topics may
- * produce a record that exceeds the maximum entry size. One that matches more than two million topics per GiB of heap
+ * resource limits keeps its topics, but matches no new ones. An unscanned pattern is rejected if its matches exceed
+ * the maximum entry size. One that matches more than two million topics per GiB of heap
  * is rejected like any subscription that does not fit in memory.
  */
 package io.braid.broker.group.consumer;

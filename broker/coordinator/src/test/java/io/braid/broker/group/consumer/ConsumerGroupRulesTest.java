@@ -13,8 +13,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.braid.broker.group.TopicAccess;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.protocol.scan.RangeSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the rules of KIP-848. */
@@ -408,6 +411,28 @@ class ConsumerGroupRulesTest {
     }
 
     // ---- regular expressions
+
+    @ParameterizedTest
+    @CsvSource({"510000, 249", "2700000, 8"})
+    void regexWhoseMatchesExceedALogEntryIsRejectedUntilTheyFit(int topics, int nameLength) {
+        int joined = h.heartbeat(join("a").setSubscribedTopicRegex("ord.*")).memberEpoch();
+        int epoch = h.heartbeat(beat("a", joined)).memberEpoch();
+        int records = h.log.size();
+        var matches = new RegexResolution.Topics(Collections.nCopies(topics, "o".repeat(nameLength)), Map.of(), false);
+
+        h.submit(
+                (context, reply) -> h.group().updater(context).onResolved(h.image, true, Map.of("ord.*", matches)),
+                none -> {});
+
+        assertEquals(records, h.log.size());
+        ConsumerGroupHeartbeatResponseData rejected = h.heartbeat(beat("a", epoch));
+        assertEquals(Errors.GROUP_MAX_SIZE_REACHED.code(), rejected.errorCode());
+        assertTrue(rejected.errorMessage().contains("narrower pattern"));
+
+        h.createTopic("changes-the-metadata", 1);
+        h.heartbeat(beat("a", epoch));
+        assertEquals(Errors.NONE.code(), h.heartbeat(beat("a", epoch)).errorCode());
+    }
 
     @Test
     void regexSubscriptionTracksTopicChanges() {
