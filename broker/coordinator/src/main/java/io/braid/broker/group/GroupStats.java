@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
  *
  * @param groups the number of groups by type and state
  * @param lags the lag in records by group and topic; at most {@link #MAX_LAGS} entries
- * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond, or because
- *     their first sweep has not finished
+ * @param unmeasured the groups whose lag is incomplete because some partition leaders did not respond, their first
+ *     sweep has not finished, or their topics exceed {@link #MAX_LAGS}
  */
 public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unmeasured) {
     /** The maximum number of group and topic pairs whose lag is measured. */
@@ -49,8 +49,9 @@ public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unm
      *
      * @param offsets all its offsets, if it has few
      * @param swept otherwise, the topics that the {@link LagSweeper} must measure
+     * @param skipped whether the group has too many topics to be measured
      */
-    record Counted(String groupId, Kind kind, List<Committed> offsets, List<Uuid> swept) {}
+    record Counted(String groupId, Kind kind, List<Committed> offsets, List<Uuid> swept, boolean skipped) {}
 
     /**
      * Reads the groups of a partition and at most {@code maxOffsets} of their offsets. Runs on the partition's thread.
@@ -68,6 +69,7 @@ public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unm
             List<Uuid> swept = new ArrayList<>();
             GroupOffsets of = state.offsets(groupId);
             boolean indexed = of != null && of.overflow() == null;
+            boolean skipped = false;
             if (indexed && of.size() <= left) {
                 left -= of.size();
                 for (String name : of.topics()) {
@@ -78,8 +80,10 @@ public record GroupStats(Map<Kind, Long> groups, List<Lag> lags, Set<String> unm
             } else if (indexed && of.topicCount() <= topicsLeft) {
                 topicsLeft -= of.topicCount();
                 of.topics().forEach(name -> swept.add(of.of(name).topicId()));
+            } else {
+                skipped = of != null;
             }
-            counted.add(new Counted(groupId, kind, offsets, swept));
+            counted.add(new Counted(groupId, kind, offsets, swept, skipped));
         }
         return counted;
     }

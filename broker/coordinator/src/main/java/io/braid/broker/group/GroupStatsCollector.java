@@ -72,31 +72,41 @@ final class GroupStatsCollector {
         }
     }
 
-    private CompletableFuture<GroupStats> measure(List<Counted> counted, HighWatermarks leaders) {
+    CompletableFuture<GroupStats> measure(List<Counted> counted, HighWatermarks leaders) {
         Map<Kind, Long> groups = new HashMap<>();
         PartitionEnds wanted = new PartitionEnds(partitions.image());
         List<Query> queries = new ArrayList<>();
+        Set<String> unmeasured = new HashSet<>();
         for (Counted group : counted) {
             groups.merge(group.kind(), 1L, Long::sum);
             for (Committed committed : group.offsets()) {
                 if (queries.size() < GroupStats.MAX_LAGS) {
                     queries.add(new Query(group.groupId(), committed, wanted.addAll(committed)));
+                } else {
+                    unmeasured.add(group.groupId());
                 }
             }
         }
         Set<Subject> swept = new LinkedHashSet<>();
         for (Counted group : counted) {
-            if (queries.size() + swept.size() + group.swept().size() <= GroupStats.MAX_LAGS) {
+            if (!group.skipped()
+                    && queries.size() + swept.size() + group.swept().size() <= GroupStats.MAX_LAGS) {
                 group.swept().forEach(topicId -> swept.add(new Subject(group.groupId(), topicId)));
+            } else {
+                unmeasured.add(group.groupId());
             }
         }
         sweeper.measure(swept);
-        return wanted.fetch(leaders).thenApply(ends -> stats(groups, queries, ends, swept));
+        return wanted.fetch(leaders).thenApply(ends -> stats(groups, queries, ends, swept, unmeasured));
     }
 
-    private GroupStats stats(Map<Kind, Long> groups, List<Query> queries, PartitionEnd[] ends, Set<Subject> swept) {
+    private GroupStats stats(
+            Map<Kind, Long> groups,
+            List<Query> queries,
+            PartitionEnd[] ends,
+            Set<Subject> swept,
+            Set<String> unmeasured) {
         List<Lag> lags = new ArrayList<>();
-        Set<String> unmeasured = new HashSet<>();
         for (Query query : queries) {
             query.lag(ends)
                     .map(lag -> new Lag(query.group(), query.committed().topic().name(), lag))

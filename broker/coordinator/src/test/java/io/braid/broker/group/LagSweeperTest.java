@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.group.GroupPartitionsPage.Committed;
 import io.braid.broker.group.LagSweeper.Subject;
 import io.braid.broker.peer.HighWatermarksRequest;
@@ -17,6 +18,8 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sweeps topics in which partition p ends at offset p + 3, and each group has committed p plus the length of its id. */
 class LagSweeperTest {
@@ -78,6 +81,34 @@ class LagSweeperTest {
         sweep(Set.of());
 
         assertThat(sweeper.lag("a", wide)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 400, 2000})
+    void groupBeyondTheLimitOfTheMetricIsUnmeasured(int immediateOffsets) {
+        for (int topic = 0; topic < 400; topic++) {
+            world.createTopic("t" + topic, 1);
+            for (String group : List.of("a", "b", "c")) {
+                world.commit(group, "", -1, "t" + topic, 0, 1);
+            }
+        }
+        GroupState state = world.core.state();
+        var counted = GroupStats.count(state, world.image(), immediateOffsets, new OffsetReads(state.store()));
+        var collector = new GroupStatsCollector(
+                new CoordinatorPartitions<>("offsets", null, 1, world::image, null), sweeper, Runnable::run);
+        collector.measure(counted, (broker, partitions) -> ends(partitions)).join();
+        while (!steps.isEmpty()) {
+            steps.remove().run();
+        }
+
+        GroupStats stats = collector
+                .measure(counted, (broker, partitions) -> ends(partitions))
+                .join();
+
+        assertThat(stats.unmeasured()).hasSize(1);
+        assertThat(stats.lags())
+                .filteredOn(lag -> !stats.unmeasured().contains(lag.group()))
+                .hasSize(800);
     }
 
     private void sweep(Set<Subject> subjects) {

@@ -9,7 +9,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** Metrics for consumer groups: event counters, and gauges from periodic {@link GroupStats}. Thread-safe. */
@@ -21,6 +24,7 @@ public final class GroupMetrics implements GroupEvents {
     private final Timer loads;
     private final MultiGauge groups;
     private final MultiGauge lags;
+    private final MultiGauge incomplete;
     private volatile CoordinatorMemory memory = new CoordinatorMemory(0, 0, false);
     private volatile Optional<OffsetStorage> storage = Optional.empty();
 
@@ -31,6 +35,7 @@ public final class GroupMetrics implements GroupEvents {
         loads = meters.timer(Metric.GROUP_LOAD_SECONDS);
         groups = Meters.multiGauge(registry, Metric.GROUPS);
         lags = Meters.multiGauge(registry, Metric.GROUP_LAG);
+        incomplete = Meters.multiGauge(registry, Metric.GROUP_LAG_INCOMPLETE);
         meters.gauge(Metric.COORDINATOR_STATE, () -> memory.usedBytes());
         meters.gauge(Metric.COORDINATOR_BUDGET, () -> memory.budgetBytes());
         meters.gauge(Metric.COORDINATOR_UNLOADED, () -> memory.unloadedPartitions());
@@ -76,6 +81,15 @@ public final class GroupMetrics implements GroupEvents {
                                         "state",
                                         one.getKey().state()),
                                 one.getValue()))
+                        .toList(),
+                true);
+        Map<String, Integer> unmeasured = new TreeMap<>();
+        for (String group : new TreeSet<>(census.unmeasured())) {
+            unmeasured.merge(unmeasured.size() < GroupStats.MAX_LAGS ? group : "", 1, Integer::sum);
+        }
+        incomplete.register(
+                unmeasured.entrySet().stream()
+                        .map(one -> MultiGauge.Row.of(Tags.of("group", one.getKey()), one.getValue()))
                         .toList(),
                 true);
         lags.register(

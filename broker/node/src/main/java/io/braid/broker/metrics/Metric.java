@@ -592,6 +592,12 @@ enum Metric {
                     + " of its leaders does not respond. Groups with very many offsets are measured less often.",
             "group",
             "topic"),
+    GROUP_LAG_INCOMPLETE(
+            "braid.groups.lag.incomplete",
+            Kind.GAUGE,
+            "groups",
+            "1 for each group whose lag metric omits some or all of its topics. Beyond 1,000 such groups, the series with an empty group counts the rest.",
+            "group"),
 
     ARCHIVE_REQUESTS(
             "braid.archive.requests",

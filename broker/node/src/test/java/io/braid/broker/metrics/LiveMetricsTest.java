@@ -109,7 +109,7 @@ class LiveMetricsTest {
                     new GroupStats(
                             Map.of(new GroupStats.Kind("Classic", "Stable"), 3L),
                             List.of(new GroupStats.Lag("g", "t", 17)),
-                            Set.of())));
+                            Set.of("wide"))));
 
     private final Set<Metric> unchanged = EnumSet.allOf(Metric.class);
     private final Map<Meter.Id, Double> values = new HashMap<>();

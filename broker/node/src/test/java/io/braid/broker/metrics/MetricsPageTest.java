@@ -85,7 +85,7 @@ class MetricsPageTest {
                 .onCensus(new GroupStats(
                         Map.of(new GroupStats.Kind("Classic", "Stable"), 3L),
                         List.of(new GroupStats.Lag("g", "t", 17)),
-                        Set.of()));
+                        Set.of("wide")));
     }
 
     private static String scrape(NodeMetrics metrics) throws IOException {
