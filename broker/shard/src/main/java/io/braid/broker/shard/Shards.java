@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -71,6 +72,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     private final ShardReplication replication;
     private final ShardRebuilds rebuilds;
     private final RemoteScans remoteScans;
+    private final Map<Integer, CompletableFuture<Optional<ShardStatus>>> pendingStatuses = new ConcurrentHashMap<>();
     private volatile ShardServices services;
 
     /**
@@ -573,17 +575,38 @@ public final class Shards implements ShardAccess, AutoCloseable {
     }
 
     /**
-     * Returns the status of every shard, sorted by id, omitting shards whose queue is full. Any thread; the future
+     * Returns the status of every open shard, sorted by id. Any thread; the future
      * completes on a shard thread or immediately.
      */
     public CompletableFuture<List<ShardStatus>> statuses() {
         List<CompletableFuture<Optional<ShardStatus>>> requested = new ArrayList<>();
         for (int id : ids()) {
-            requested.add(open.query(id, (host, nowMs) -> Optional.of(host.status()), Optional.empty()));
+            requested.add(status(id));
         }
         return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
                         requested.stream().flatMap(one -> one.join().stream()).toList());
+    }
+
+    /** Waits if the shard's queue is full. Concurrent callers share one message, because control messages have no limit. */
+    private CompletableFuture<Optional<ShardStatus>> status(int shardId) {
+        CompletableFuture<Optional<ShardStatus>> result = new CompletableFuture<>();
+        CompletableFuture<Optional<ShardStatus>> pending = pendingStatuses.putIfAbsent(shardId, result);
+        if (pending != null) {
+            return pending;
+        }
+        ShardHost host = open.find(shardId);
+        boolean submitted = host != null
+                && host.thread().submitControl(nowMs -> {
+                    pendingStatuses.remove(shardId);
+                    host.run((same, sameMs) -> result.complete(Optional.of(host.status())), nowMs);
+                    result.complete(Optional.empty());
+                });
+        if (!submitted) {
+            pendingStatuses.remove(shardId);
+            result.complete(Optional.empty());
+        }
+        return result;
     }
 
     /** Returns the ids of the shards whose logs are open. Any thread. */
