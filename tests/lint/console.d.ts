@@ -40,6 +40,7 @@ declare namespace Ui {
 /** The responses of the REST API, as far as the console uses them. See openapi.json. */
 declare namespace Api {
   interface Page {
+    incomplete?: string;
     next?: string;
     scanned?: number;
   }
@@ -170,7 +171,7 @@ declare namespace Api {
     host: string;
     port: number;
     rack?: string;
-    state: 'up' | 'fenced' | 'draining';
+    state: 'up' | 'fenced' | 'draining' | 'unreachable';
     leads: number;
     shards: number;
     diskUsed?: number;
@@ -337,6 +338,7 @@ declare namespace Api {
   }
 
   interface Transaction {
+    incomplete?: string;
     id: string;
     state: string;
     producerId: number;

@@ -69,7 +69,7 @@ const diskUsage = ({ diskUsed = 0, diskTotal, diskPercent }) =>
     span({ class: 'hint' }, diskTotal ? `${bytes(diskTotal - diskUsed)} free` : '–'),
   );
 
-const STATES = { up: 'Online', fenced: 'Fenced', draining: 'Draining' };
+const STATES = { up: 'Online', fenced: 'Fenced', draining: 'Draining', unreachable: 'Unreachable' };
 
 /** @param {{ brokers: Api.Broker[] }} props */
 export const Brokers = ({ brokers }) =>

@@ -8,7 +8,7 @@ import { ClientCommand } from '../parts/client-command.js';
 import { Confirmation } from '../parts/confirmation.js';
 import { EditableSettings } from '../parts/editable-settings.js';
 import { fact, figure } from '../parts/figures.js';
-import { FilterBar, FilterField, List, useList } from '../parts/list.js';
+import { FilterBar, FilterField, Incomplete, List, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Table } from '../parts/table.js';
 
@@ -43,9 +43,6 @@ const COUNT_COLUMNS = [
   column('Dead letters', 'deadLetters', 'number wide', Failures),
 ];
 
-/** @param {{ incomplete?: string }} response */
-const Incomplete = ({ incomplete }) => incomplete && p({ class: 'notice' }, sentence(`the figures are incomplete, because ${incomplete}`));
-
 /** @param {string} prefix */
 const NoQueues = (prefix) =>
   prefix
@@ -62,8 +59,7 @@ export const Queues = component((/** @type {{ query: Ui.Query }} */ { query: { p
     h1({ tabIndex: -1 }, 'Queues'),
     p({ class: 'hint' }, 'A share group hands each record to one of its workers, and retries the records that fail.'),
     FilterBar(FilterField('Group ID prefix', 'prefix')),
-    loaded(list, (page) => [
-      Incomplete(page),
+    loaded(list, (page) =>
       List({
         page,
         empty: NoQueues(prefix),
@@ -74,7 +70,7 @@ export const Queues = component((/** @type {{ query: Ui.Query }} */ { query: { p
         classOf: ({ problems }) => (problems > 0 ? 'warning' : ''),
         columns: [{ title: 'Group ID', kind: 'name', sort: ({ group }) => group, cell: ({ group }) => a({ href: link(['queues', group]), dir: 'auto' }, group) }, ...COUNT_COLUMNS],
       }),
-    ]),
+    ),
   ];
 });
 

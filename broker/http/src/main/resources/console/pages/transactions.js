@@ -6,7 +6,7 @@ import { count, duration } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { ranges } from '../core/ranges.js';
 import { Confirmation } from '../parts/confirmation.js';
-import { FilterBar, FilterCheckbox, FilterField, List, useList } from '../parts/list.js';
+import { FilterBar, FilterCheckbox, FilterField, Incomplete, List, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
 import { Table } from '../parts/table.js';
 
@@ -35,7 +35,7 @@ export const Transactions = component((/** @type {{ query: Ui.Query }} */ { quer
           { title: 'State', sort: ({ state }) => state, cell: ({ state }) => state },
           { title: 'Open for', kind: 'number', sort: ({ openMs }) => openMs, cell: ({ openMs }) => duration(openMs) },
           { title: 'Timeout', kind: 'number wide', sort: ({ timeoutMs }) => timeoutMs, cell: ({ timeoutMs }) => duration(timeoutMs) },
-          { title: 'Partitions', kind: 'number wide', sort: ({ partitions }) => partitions, cell: ({ partitions }) => count(partitions) },
+          { title: 'Partitions', kind: 'number wide', sort: ({ partitions }) => partitions, cell: ({ partitions, incomplete }) => `${incomplete ? 'at least ' : ''}${count(partitions)}` },
           { title: 'Producer ID', kind: 'number wide', sort: ({ producerId }) => producerId, cell: ({ producerId }) => producerId },
         ],
       }),
@@ -47,7 +47,8 @@ export const Transactions = component((/** @type {{ query: Ui.Query }} */ { quer
 const fact = (name, value) => span({ class: 'fact' }, name, ' ', strong(value));
 
 /** @param {Api.TransactionDetails} transaction */
-const Details = ({ state, openMs, timeoutMs, producerId, producerEpoch, topics }) => [
+const Details = ({ state, openMs, timeoutMs, producerId, producerEpoch, topics, incomplete }) => [
+  Incomplete({ incomplete }),
   p(
     { class: 'facts' },
     fact('State', state),
@@ -57,7 +58,7 @@ const Details = ({ state, openMs, timeoutMs, producerId, producerEpoch, topics }
     fact('Epoch', producerEpoch),
   ),
   topics.length === 0
-    ? Empty({ title: 'The transaction blocks no partitions' })
+    ? !incomplete && Empty({ title: 'The transaction blocks no partitions' })
     : section(
         h2('Partitions'),
         p({ class: 'hint' }, 'Until the transaction ends, read_committed consumers of these partitions cannot read past its first record.'),

@@ -2,7 +2,7 @@
 import { button, form, input, label, p } from '../core/elements.js';
 import { currentQuery, relink, replace } from '../core/router.js';
 import { url } from '../core/api.js';
-import { plural } from '../core/format.js';
+import { plural, sentence } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { Empty } from './states.js';
 import { Pager, Table } from './table.js';
@@ -59,16 +59,20 @@ export const FilterCheckbox = (title, name) =>
 /** @type {(action: string, subject: string, onClick: () => void) => Ui.Node} */
 export const RowButton = (action, subject, onClick) => button({ type: 'button', class: 'quiet', 'aria-label': `${action} ${subject}`, onClick }, action);
 
+/** @param {{ incomplete?: string }} response */
+export const Incomplete = ({ incomplete }) => incomplete && p({ class: 'notice' }, sentence(`the figures are incomplete, because ${incomplete}`));
+
 /**
  * A page of a list. `noun` names one row, and `empty` replaces a list that has no rows and no search.
  * @template Row
  * @param {TableProps<Row> & { page: Api.Page, noun: string, empty: Ui.Child }} props
  */
-export function List({ page: { next, scanned }, noun, empty, ...table }) {
+export function List({ page: { next, scanned, incomplete }, noun, empty, ...table }) {
   const { after, contains, sort } = currentQuery();
   const extent = next !== undefined ? 'More remain to be searched.' : after ? 'The search has reached the end.' : 'The search is complete.';
   const complete = !after && next === undefined;
   return [
+    Incomplete({ incomplete }),
     scanned !== undefined && p({ class: 'hint', role: 'status' }, `Searched ${plural(scanned, noun)}. ${extent}`),
     sort && !complete && p({ class: 'notice' }, `The order covers only the ${plural(table.rows.length, 'row')} of this page. Narrow the list with a filter to sort all of it.`),
     table.rows.length > 0 ? Table(table) : complete && !contains ? empty : Empty({ title: complete ? `No matching ${noun}s` : `No matching ${noun}s on this page` }),

@@ -1,5 +1,6 @@
 package io.braid.cli.brokers;
 
+import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ShardImage;
@@ -11,9 +12,18 @@ import java.util.function.Predicate;
 /** Builds the output line for a broker. */
 final class BrokerLines {
     private final ShardView view;
+    private final List<Integer> unreachable;
 
-    BrokerLines(ShardView view) {
+    /** An active controller fences failed brokers, so its verdict applies even if this machine cannot reach a broker. */
+    BrokerLines(OperatorClient client, ShardView view) throws InterruptedException {
         this.view = view;
+        List<Integer> silent = view.silentBrokers();
+        unreachable = silent.isEmpty()
+                        || client.quorum()
+                                .filter(quorum -> quorum.leaderId() >= 0)
+                                .isPresent()
+                ? List.of()
+                : silent;
     }
 
     Map<String, Object> of(BrokerImage broker) {
@@ -22,7 +32,7 @@ final class BrokerLines {
                 .filter(shard -> shard.replicas().contains(id))
                 .toList();
         return Fields.of("broker", id)
-                .with("state", broker.fenced() ? "fenced" : "running")
+                .with("state", broker.fenced() ? "fenced" : unreachable.contains(id) ? "unreachable" : "running")
                 .with("cordoned", broker.cordoned())
                 .with("rack", broker.rack().orElse("-"))
                 .with("shards", held.size())

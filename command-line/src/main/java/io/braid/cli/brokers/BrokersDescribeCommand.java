@@ -18,9 +18,10 @@ final class BrokersDescribeCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
+        view.caveat().ifPresent(this::problem);
         BrokerImage broker =
                 view.image().broker(id).orElseThrow(() -> CliException.failed("broker " + id + " is not registered"));
-        Map<String, Object> line = new BrokerLines(view).of(broker);
+        Map<String, Object> line = new BrokerLines(client, view).of(broker);
         line.put("epoch", broker.epoch());
         line.put(
                 "endpoints",

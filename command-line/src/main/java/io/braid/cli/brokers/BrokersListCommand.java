@@ -12,7 +12,8 @@ final class BrokersListCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
-        BrokerLines lines = new BrokerLines(view);
+        view.caveat().ifPresent(this::problem);
+        BrokerLines lines = new BrokerLines(client, view);
         view.image().brokers().forEach(broker -> print(lines.of(broker)));
     }
 }

@@ -3,6 +3,7 @@ package io.braid.cli.connection;
 import io.braid.broker.handler.PageCollector.Page;
 import io.braid.broker.operations.Listings;
 import io.braid.broker.operations.RequestSender;
+import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import io.braid.client.BrokerRequests;
 import io.braid.client.ClusterClient;
@@ -19,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -137,12 +139,21 @@ public final class PageClient implements AutoCloseable {
                 link -> BrokerRequests.coordinator(link, Coordinator.Kind.GROUP, group, timeout));
     }
 
-    /** Merges the lists of all brokers. {@code pages} requests the page after a cursor. */
+    /** Merges the lists of all brokers, and fails at the end if one was partial. {@code pages} requests the page after a cursor. */
     public <T> void merge(
             BiFunction<Listings, String, CompletableFuture<Page<T>>> pages, Comparator<T> order, Consumer<T> each) {
         List<Function<String, Page<T>>> sources = new ArrayList<>();
-        brokers().forEach(id -> sources.add(after -> await(pages.apply(new Listings(broker(id)), after))));
+        AtomicBoolean partial = new AtomicBoolean();
+        brokers()
+                .forEach(id -> sources.add(after -> {
+                    Page<T> page = await(pages.apply(new Listings(broker(id)), after));
+                    partial.compareAndSet(false, page.partial());
+                    return page;
+                }));
         MergedPages.forEach(sources, order, each);
+        if (partial.get()) {
+            throw CliException.failed("the list is incomplete, because " + Page.UNAVAILABLE);
+        }
     }
 
     @Override

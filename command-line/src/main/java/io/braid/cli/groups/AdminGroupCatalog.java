@@ -57,13 +57,13 @@ final class AdminGroupCatalog implements GroupCatalog {
     }
 
     @Override
-    public void describe(String id, Visitor visitor) {
+    public boolean describe(String id, Visitor visitor) {
         ConsumerGroupDescription group;
         try {
             group = description(id);
         } catch (GroupIdNotFoundException e) {
             visit(shareGroup(id, e), visitor);
-            return;
+            return true;
         }
         GroupPartitionTable partitions = GroupPartitionTable.of(client, group);
         visitor.onGroup(new Summary(
@@ -78,10 +78,14 @@ final class AdminGroupCatalog implements GroupCatalog {
                 .forEach(member -> visitor.onMember(
                         member(member),
                         OptionalInt.of(member.assignment().topicPartitions().size())));
+        boolean complete = true;
         for (int i = 0; i < partitions.size(); i++) {
-            visitor.onPartition(partitions.row(i));
+            var row = partitions.row(i);
+            complete &= row.committed().isEmpty() || row.end().isPresent();
+            visitor.onPartition(row);
         }
         visitor.onEnd();
+        return complete;
     }
 
     @Override

@@ -65,7 +65,8 @@ public interface GroupCatalog extends AutoCloseable {
      */
     void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each);
 
-    void describe(String group, Visitor visitor);
+    /** Returns false if the total lag omits partitions whose leader did not respond. */
+    boolean describe(String group, Visitor visitor);
 
     Membership membership(String group);
 

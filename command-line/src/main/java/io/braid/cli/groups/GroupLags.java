@@ -62,7 +62,14 @@ final class GroupLags implements AutoCloseable {
         long deadlineNs = System.nanoTime() + GROUP_TIMEOUT.toNanos();
         RequestSender coordinator = (request, version) -> send(group.id(), request, deadlineNs);
         LagSum sum = new LagSum(new GroupOperations(coordinator, group.id()), false, () -> false);
-        inFlight.add(new Pending(group, sum.total().thenApply(GroupLag::records)));
+        inFlight.add(new Pending(group, sum.total().thenApply(GroupLags::requireComplete)));
+    }
+
+    private static long requireComplete(GroupLag lag) {
+        if (!lag.complete()) {
+            throw CliException.failed("a partition's leader did not respond; run 'braid groups describe'");
+        }
+        return lag.records();
     }
 
     /** Passes on the remaining groups. */

@@ -48,7 +48,9 @@ final class GroupsDescribeCommand extends ClientCommand {
 
     private void describe(GroupCatalog groups, String group, GroupCatalog.Visitor printer) {
         try {
-            groups.describe(group, printer);
+            if (!groups.describe(group, printer)) {
+                fail("the lag of group " + group + " omits partitions whose leader did not respond; run braid health");
+            }
         } catch (OutputClosedException e) {
             throw e;
         } catch (RuntimeException e) {

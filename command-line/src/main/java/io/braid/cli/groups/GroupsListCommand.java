@@ -45,16 +45,19 @@ final class GroupsListCommand extends ClientCommand {
         try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
                 GroupLags lags = noLag ? null : new GroupLags(console, options, this::print);
                 Progress progress = Progress.ofOutput(console, "groups")) {
-            groups.list(prefix, states, types, group -> {
-                if (lags == null) {
-                    print(group, Optional.empty());
-                } else {
-                    lags.add(group);
+            try {
+                groups.list(prefix, states, types, group -> {
+                    if (lags == null) {
+                        print(group, Optional.empty());
+                    } else {
+                        lags.add(group);
+                    }
+                    progress.add(1);
+                });
+            } finally { // an incomplete list fails after its last group
+                if (lags != null) {
+                    lags.flush();
                 }
-                progress.add(1);
-            });
-            if (lags != null) {
-                lags.flush();
             }
         }
     }

@@ -3,6 +3,7 @@ package io.braid.cli.groups;
 import static io.braid.cli.connection.PageClient.await;
 
 import io.braid.broker.group.consumer.Membership;
+import io.braid.broker.operations.GroupLag;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.broker.operations.GroupPartition;
 import io.braid.broker.operations.LagSum;
@@ -82,18 +83,24 @@ final class PagedGroupCatalog implements GroupCatalog {
     }
 
     @Override
-    public void describe(String id, Visitor visitor) {
+    public boolean describe(String id, Visitor visitor) {
         CoordinatorSender sender = new CoordinatorSender(id);
         GroupOperations group = new GroupOperations(sender, id);
         GroupMembersResponse members = await(group.members(0));
         GroupPartitionsResponse first = await(group.partitions(PartitionCursor.START));
         LagSum sum = new LagSum(group, false, () -> false);
-        long lag = first.lag()
-                + (first.next().isStart() ? 0 : await(sum.total(first.next())).records());
+        GroupLag lag =
+                first.next().isStart() ? GroupLag.of(first) : GroupLag.of(first).plus(await(sum.total(first.next())));
         int coordinator = await(sender.coordinator).id();
         GroupMembersResponse.Summary summary = members.group();
         visitor.onGroup(new Summary(
-                id, summary.type(), summary.state(), summary.assignor(), coordinator, summary.members(), lag));
+                id,
+                summary.type(),
+                summary.state(),
+                summary.assignor(),
+                coordinator,
+                summary.members(),
+                lag.records()));
         for (int visited = 0; !members.members().isEmpty(); members = await(group.members(visited))) {
             for (int i = 0; i < members.members().size(); i++) {
                 visitor.onMember(members.members().get(i), members.partitionCount(i));
@@ -105,6 +112,7 @@ final class PagedGroupCatalog implements GroupCatalog {
         }
         forEachPage(group, first, page -> page.forEach(visitor::onPartition));
         visitor.onEnd();
+        return lag.complete();
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,7 +46,8 @@ public final class HealthCommand extends OperatorCommand {
                 .with(
                         "running",
                         image.brokers().stream()
-                                .filter(broker -> !broker.fenced())
+                                .filter(broker ->
+                                        !broker.fenced() && (leader >= 0 || !isSilent(reports.get(broker.id()))))
                                 .count())
                 .with("controller", leader)
                 .with("errors", errors)
@@ -59,6 +61,11 @@ public final class HealthCommand extends OperatorCommand {
                     "  " + severity(issue) + ": " + issue.subject() + ": " + issue.message() + "; " + issue.action()));
         }
         failUnless(strict ? issues.isEmpty() : errors == 0);
+    }
+
+    /** Without an active controller, a failed broker is not fenced. The report is null if the broker was not queried. */
+    private static boolean isSilent(DescribeHealthResponse report) {
+        return report != null && report.error() != Errors.NONE;
     }
 
     /** Compares each voter with the latest response of any node, because this machine's clock may differ. */

@@ -4,6 +4,7 @@ import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.cli.console.CliException;
 import io.braid.controller.balance.ShardLoad;
+import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.protocol.json.Fields;
@@ -49,6 +50,31 @@ public final class ShardView {
 
     public ClusterImage image() {
         return cluster.image();
+    }
+
+    /** Returns the brokers that are not fenced, but did not respond. */
+    public List<Integer> silentBrokers() {
+        return image().brokers().stream()
+                .filter(broker -> !broker.fenced() && !now.containsKey(broker.id()))
+                .map(BrokerImage::id)
+                .toList();
+    }
+
+    /** Returns a warning if the sizes or leaders may be wrong. */
+    public Optional<String> caveat() {
+        List<Integer> silent = silentBrokers();
+        if (!silent.isEmpty()) {
+            return Optional.of(
+                    "sizes and leaders may be wrong, because brokers " + silent + " did not respond; run braid health");
+        }
+        long unknown = image().shards().stream()
+                .filter(shard -> shard.leader() == ShardImage.NO_LEADER
+                        && shard.replicas().stream()
+                                .allMatch(id -> of(now, id, shard.id()).isEmpty()))
+                .count();
+        return unknown == 0
+                ? Optional.empty()
+                : Optional.of("offline shards whose unknown size counts as 0: " + unknown + "; run braid health");
     }
 
     /** Returns the status of a replica, if its broker reported one. */

@@ -28,6 +28,7 @@ final class ShardsDescribeCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, Math.max(1, sampleSeconds) * 1000L);
+        view.caveat().ifPresent(this::problem);
         for (ShardImage shard : view.shards(ids)) {
             print(view.line(shard));
         }

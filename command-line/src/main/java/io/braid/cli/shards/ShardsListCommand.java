@@ -29,6 +29,7 @@ final class ShardsListCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, Math.max(0, sampleSeconds) * 1000L);
+        view.caveat().ifPresent(this::problem);
         view.image().shards().stream()
                 .filter(shard -> broker.isEmpty() || shard.replicas().contains(broker.get()))
                 .filter(shard -> !moving || shard.moving())

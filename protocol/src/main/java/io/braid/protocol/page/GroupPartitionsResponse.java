@@ -14,12 +14,18 @@ public final class GroupPartitionsResponse extends PageResponse {
     private List<Topic> topics = List.of();
     private List<GroupMember> members = List.of();
     private long lag;
+    private boolean partialSum;
     private PartitionCursor next = PartitionCursor.START;
 
     /** The partitions of one topic, in ascending order. */
     public record Topic(String name, List<Partition> partitions) {
         public Topic {
             partitions = List.copyOf(partitions);
+        }
+
+        /** Returns whether the end of every partition with a committed offset is known. */
+        public boolean isLagComplete() {
+            return partitions.stream().noneMatch(one -> one.committed() != NONE && one.end() == NONE);
         }
     }
 
@@ -63,6 +69,18 @@ public final class GroupPartitionsResponse extends PageResponse {
         this.members = List.copyOf(members);
         this.lag = lag;
         this.next = next;
+    }
+
+    /** Creates a response with only the total lag, which is partial if it omits partitions whose leader did not respond. */
+    public static GroupPartitionsResponse ofSum(long lag, boolean partial, PartitionCursor next) {
+        GroupPartitionsResponse response = new GroupPartitionsResponse(List.of(), List.of(), lag, next);
+        response.partialSum = partial;
+        return response;
+    }
+
+    /** Returns whether {@link #lag} covers all committed offsets of this page. */
+    public boolean isLagComplete() {
+        return !partialSum && topics.stream().allMatch(Topic::isLagComplete);
     }
 
     public List<Topic> topics() {
@@ -113,18 +131,21 @@ public final class GroupPartitionsResponse extends PageResponse {
         next = PageCodecs.readPartitionCursor(in);
     }
 
-    /** Writes the lag of every partition, but only if some lag is not {@code end - committed}. */
+    /** Writes the lag of every partition, but only if some lag is not {@code end - committed}. A partial sum writes 1 instead. */
     @Override
     protected void encodeExtension(ByteWriter out) {
         List<Partition> all =
                 topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
         if (all.stream().anyMatch(one -> one.lag() != Partition.difference(one.committed(), one.end()))) {
             all.forEach(one -> out.writeVarlong(one.lag()));
+        } else if (partialSum) {
+            out.writeVarint(1);
         }
     }
 
     @Override
     protected void decodeExtension(ByteReader in) {
+        partialSum = error() == Errors.NONE && topics.isEmpty() && in.readVarint() == 1;
         List<Topic> counted = new ArrayList<>();
         for (Topic topic : topics) {
             List<Partition> partitions = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.braid.protocol.page;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -31,6 +32,21 @@ public final class ListPageResponse extends PageResponse {
         this(apiKey);
         this.response = response;
         this.next = next;
+    }
+
+    /** Creates a page of transactional ids. The error code of the Kafka response marks a partial page, which older clients ignore. */
+    public static ListPageResponse ofTransactions(
+            List<ListTransactionsResponseData.TransactionState> states, String next, boolean partial) {
+        Errors error = partial ? Errors.COORDINATOR_NOT_AVAILABLE : Errors.NONE;
+        return new ListPageResponse(
+                PageApis.TRANSACTIONS,
+                new ListTransactionsResponseData().setTransactionStates(states).setErrorCode(error.code()),
+                next);
+    }
+
+    /** Returns whether the entries of an unavailable coordinator partition are missing. */
+    public boolean partial() {
+        return response instanceof ListTransactionsResponseData listed && listed.errorCode() != Errors.NONE.code();
     }
 
     /** Returns the Kafka response. */

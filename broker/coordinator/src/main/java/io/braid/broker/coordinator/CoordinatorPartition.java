@@ -67,7 +67,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private final Callbacks callbacks = new Callbacks();
     private final SlicedRequests<Q> requests;
 
-    private Phase phase = Phase.LOADING;
+    private volatile Phase phase = Phase.LOADING;
     // Incremented on every load and unload. Callbacks from an earlier incarnation are ignored.
     private int incarnation;
     private C core;
@@ -190,6 +190,11 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (!submitted) {
             otherwise.accept(Errors.COORDINATOR_NOT_AVAILABLE);
         }
+    }
+
+    /** Returns whether the state does not fit in memory. Callable from any thread. */
+    boolean isTooLarge() {
+        return phase == Phase.TOO_LARGE;
     }
 
     /** Called by the timer every few milliseconds, from any thread. */

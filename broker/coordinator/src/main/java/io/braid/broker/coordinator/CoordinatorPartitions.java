@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -144,6 +145,28 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
         }
     }
 
+    /**
+     * Returns whether the listings of all brokers together miss a partition, because it has no leader or does not fit in this broker's
+     * memory.
+     */
+    public boolean isListingPartial() {
+        ClusterImage now = image.get();
+        return led.values().stream().anyMatch(CoordinatorPartition::isTooLarge)
+                || partitionsLedBy(now, ShardImage.NO_LEADER).findAny().isPresent();
+    }
+
+    private IntStream partitionsLedBy(ClusterImage now, int leader) {
+        return now.topic(topicName).stream().flatMapToInt(topic -> IntStream.range(0, topic.partitionCount())
+                .filter(partition -> now.shardOf(topic, partition).leader() == leader));
+    }
+
+    /** Like {@link #inspectAll}, for a response that cannot be marked as {@linkplain #isListingPartial partial}. */
+    public <T> CompletableFuture<List<T>> inspectComplete(Function<C, List<T>> query) {
+        return isListingPartial()
+                ? CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception())
+                : inspectAll(query);
+    }
+
     /** Queries the core of every partition and concatenates the results. Fails if any core is unavailable. */
     public <T> CompletableFuture<List<T>> inspectAll(Function<C, List<T>> query) {
         return inspect(false, query);
@@ -158,6 +181,9 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     }
 
     private <T> CompletableFuture<List<T>> inspect(boolean omitTooLarge, Function<C, List<T>> query) {
+        if (!partitionsLedBy(image.get(), nodeId).allMatch(led::containsKey)) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+        }
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         for (CoordinatorPartition<C, R, Q> one : led.values()) {
             CompletableFuture<List<T>> part = new CompletableFuture<>();

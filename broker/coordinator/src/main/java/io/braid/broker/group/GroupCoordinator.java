@@ -266,11 +266,11 @@ public final class GroupCoordinator {
 
     /**
      * Lists the groups of all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS while one is
-     * loading.
+     * loading, and with COORDINATOR_NOT_AVAILABLE instead of omitting an unavailable one.
      */
     public CompletableFuture<List<ListedGroup>> list(Collection<String> states, Collection<String> types) {
         GroupFilter listing = GroupFilter.of(states, types);
-        return partitions.inspectFitting(core -> listing.of(core.state()));
+        return partitions.inspectComplete(core -> listing.of(core.state()));
     }
 
     /** Returns the next page of this broker's groups, ordered by id. */
@@ -283,6 +283,7 @@ public final class GroupCoordinator {
         Function<String, CompletableFuture<Boolean>> hasOffsets = groupId -> known.isEmpty()
                 ? CompletableFuture.completedFuture(false)
                 : submit(reply -> new HasOffsets(groupId, known.get(), reply));
+        boolean wasPartial = partitions.isListingPartial();
         return partitions
                 .inspectFitting(core -> {
                     GroupsPart part = GroupsPart.of(core.state(), listing, request.prefix(), request.after(), each);
@@ -292,7 +293,7 @@ public final class GroupCoordinator {
                                     : part.consuming(core.state(), topicId, topic, hasOffsets));
                 })
                 .thenCompose(Futures::concat)
-                .thenApply(GroupsPart::join);
+                .thenApply(parts -> GroupsPart.join(parts).withPartial(wasPartial || partitions.isListingPartial()));
     }
 
     /** Returns a group with a page of its members. Fails with GROUP_ID_NOT_FOUND for an unknown group. */

@@ -3,7 +3,6 @@ package io.braid.broker.gateway;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.ListPageResponse;
-import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsResponse;
@@ -32,7 +31,8 @@ final class PageMerger {
                         .map(response -> new Page<>(response.groups(), response.next()))
                         .toList(),
                 Group::id);
-        return new GroupsPageResponse(page.entries(), page.next());
+        return new GroupsPageResponse(page.entries(), page.next())
+                .withPartial(responses.stream().anyMatch(GroupsPageResponse::partial));
     }
 
     static ListPageResponse transactions(List<ListPageResponse> responses) {
@@ -43,10 +43,8 @@ final class PageMerger {
                                 response.next()))
                         .toList(),
                 TransactionState::transactionalId);
-        return new ListPageResponse(
-                PageApis.TRANSACTIONS,
-                new ListTransactionsResponseData().setTransactionStates(page.entries()),
-                page.next());
+        return ListPageResponse.ofTransactions(
+                page.entries(), page.next(), responses.stream().anyMatch(ListPageResponse::partial));
     }
 
     /**

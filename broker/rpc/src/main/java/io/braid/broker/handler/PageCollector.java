@@ -35,8 +35,17 @@ public final class PageCollector<T> {
      * Entries in ascending order of their keys.
      *
      * @param next the cursor for the next page, or "" if this is the last
+     * @param partial whether the entries of an unavailable coordinator partition are missing
      */
-    public record Page<T>(List<T> entries, String next) {
+    public record Page<T>(List<T> entries, String next, boolean partial) {
+        /** The reason for a partial page, for an operator. */
+        public static final String UNAVAILABLE =
+                "a coordinator partition has no leader or does not fit in memory; find it with braid health";
+
+        public Page(List<T> entries, String next) {
+            this(entries, next, false);
+        }
+
         public Page {
             entries = List.copyOf(entries);
         }

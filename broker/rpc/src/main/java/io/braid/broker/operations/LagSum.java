@@ -27,7 +27,8 @@ public record LagSum(GroupOperations group, boolean recent, BooleanSupplier expi
 
     /** Sums the lag from a partition on. */
     public CompletableFuture<GroupLag> total(PartitionCursor from) {
-        return sum(from).thenCompose(page -> proceed(page.lag(), page.next().isStart(), () -> total(page.next())));
+        return sum(from)
+                .thenCompose(page -> proceed(GroupLag.of(page), page.next().isStart(), () -> total(page.next())));
     }
 
     /** Sums the lag in a topic. Returns empty if the group has neither offsets nor assignments in it. */
@@ -44,8 +45,7 @@ public record LagSum(GroupOperations group, boolean recent, BooleanSupplier expi
                     page.error().maybeThrow();
                     return page.next().topic().equals(topic)
                             ? restOfTopic(start).thenApply(Optional::of)
-                            : CompletableFuture.completedFuture(
-                                    lagIn(page, topic).map(lag -> new GroupLag(lag, true)));
+                            : CompletableFuture.completedFuture(lagIn(page, topic));
                 });
     }
 
@@ -53,9 +53,11 @@ public record LagSum(GroupOperations group, boolean recent, BooleanSupplier expi
         return sum(from).thenCompose(page -> {
             boolean ended = page.next().equals(PartitionCursor.after(from.topic()));
             if (ended || page.next().topic().equals(from.topic())) {
-                return proceed(page.lag(), ended, () -> restOfTopic(page.next()));
+                return proceed(GroupLag.of(page), ended, () -> restOfTopic(page.next()));
             }
-            return page.lag() == 0 ? CompletableFuture.completedFuture(new GroupLag(0, true)) : endOfTopic(from);
+            return page.lag() == 0 && page.isLagComplete()
+                    ? CompletableFuture.completedFuture(new GroupLag(0, true))
+                    : endOfTopic(from);
         });
     }
 
@@ -63,22 +65,23 @@ public record LagSum(GroupOperations group, boolean recent, BooleanSupplier expi
     private CompletableFuture<GroupLag> endOfTopic(PartitionCursor from) {
         return group.partitions(from)
                 .thenCompose(page -> proceed(
-                        lagIn(page, from.topic()).orElse(0L),
+                        lagIn(page, from.topic()).orElse(new GroupLag(0, true)),
                         !page.next().topic().equals(from.topic()),
                         () -> endOfTopic(page.next())));
     }
 
     private CompletableFuture<GroupLag> proceed(
-            long lag, boolean complete, Supplier<CompletableFuture<GroupLag>> rest) {
-        return complete || expired.getAsBoolean()
-                ? CompletableFuture.completedFuture(new GroupLag(lag, complete))
+            GroupLag lag, boolean last, Supplier<CompletableFuture<GroupLag>> rest) {
+        return last || expired.getAsBoolean()
+                ? CompletableFuture.completedFuture(new GroupLag(lag.records(), last && lag.complete()))
                 : rest.get().thenApply(more -> more.plus(lag));
     }
 
-    private static Optional<Long> lagIn(GroupPartitionsResponse page, String topic) {
+    private static Optional<GroupLag> lagIn(GroupPartitionsResponse page, String topic) {
         return page.topics().stream()
                 .filter(one -> one.name().equals(topic))
-                .map(one -> one.partitions().stream().mapToLong(Partition::lag).sum())
+                .map(one -> new GroupLag(
+                        one.partitions().stream().mapToLong(Partition::lag).sum(), one.isLagComplete()))
                 .findFirst();
     }
 

@@ -21,7 +21,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /** Reads one page of a list. The cursor {@code after} is "" for the first page. */
 public record Listings(RequestSender sender) {
     public CompletableFuture<Page<Group>> groups(GroupsPageRequest request) {
-        return sender.page(request, GroupsPageResponse.class).thenApply(page -> new Page<>(page.groups(), page.next()));
+        return sender.page(request, GroupsPageResponse.class)
+                .thenApply(page -> new Page<>(page.groups(), page.next(), page.partial()));
     }
 
     /**
@@ -46,6 +47,6 @@ public record Listings(RequestSender sender) {
     public <T> CompletableFuture<Page<T>> page(
             short api, String after, ApiMessage filter, Function<ApiMessage, List<T>> entries) {
         return sender.page(new ListPageRequest(api, after, filter), ListPageResponse.class)
-                .thenApply(page -> new Page<>(entries.apply(page.response()), page.next()));
+                .thenApply(page -> new Page<>(entries.apply(page.response()), page.next(), page.partial()));
     }
 }

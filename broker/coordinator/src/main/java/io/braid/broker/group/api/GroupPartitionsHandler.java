@@ -21,6 +21,7 @@ import io.braid.protocol.page.GroupPartitionsResponse.Partition;
 import io.braid.protocol.page.GroupPartitionsResponse.Topic;
 import io.braid.protocol.page.PartitionCursor;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +106,10 @@ public final class GroupPartitionsHandler
                             long lag = IntStream.range(0, topics.size())
                                     .mapToLong(topic -> topics.get(topic).knownLag(i -> ends[firstEnds[topic] + i]))
                                     .sum();
-                            return new GroupPartitionsResponse(List.of(), List.of(), lag + swept.orElse(0L), next);
+                            return GroupPartitionsResponse.ofSum(
+                                    lag + swept.orElse(0L),
+                                    Arrays.stream(ends).anyMatch(end -> end.highWatermark() == NONE),
+                                    next);
                         },
                         background);
     }

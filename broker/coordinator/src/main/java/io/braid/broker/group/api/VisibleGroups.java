@@ -17,6 +17,7 @@ final class VisibleGroups {
     private final Predicate<String> visible;
     private final int size;
     private final List<Group> found = new ArrayList<>();
+    private boolean partial;
 
     /** @param pages returns the unfiltered page of groups that follows a group id */
     VisibleGroups(Function<String, CompletableFuture<GroupsPageResponse>> pages, Predicate<String> visible, int size) {
@@ -31,12 +32,14 @@ final class VisibleGroups {
 
     private CompletableFuture<GroupsPageResponse> add(GroupsPageResponse page) {
         page.groups().stream().filter(group -> visible.test(group.id())).forEach(found::add);
+        partial |= page.partial();
         if (found.size() > size) {
             return CompletableFuture.completedFuture(new GroupsPageResponse(
-                    found.subList(0, size), found.get(size - 1).id()));
+                            found.subList(0, size), found.get(size - 1).id())
+                    .withPartial(partial));
         }
         return page.next().isEmpty()
-                ? CompletableFuture.completedFuture(new GroupsPageResponse(found, ""))
+                ? CompletableFuture.completedFuture(new GroupsPageResponse(found, "").withPartial(partial))
                 : after(page.next());
     }
 }

@@ -90,6 +90,13 @@ public final class DescribeTransactionsHandler
                 topic.partitions().add(partition);
             }
         }
+        List<Integer> unavailable = open.stream()
+                .filter(OpenPartition::isUnavailableShard)
+                .map(OpenPartition::partition)
+                .toList();
+        if (!unavailable.isEmpty()) {
+            topics.add(new TopicData().setTopic(OpenPartition.UNAVAILABLE_SHARD).setPartitions(unavailable));
+        }
         return topics;
     }
 

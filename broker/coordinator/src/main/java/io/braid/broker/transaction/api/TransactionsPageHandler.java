@@ -13,7 +13,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
-import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListTransactionsPage, which is ListTransactions with pagination, ordered by id. */
@@ -39,11 +38,14 @@ final class TransactionsPageHandler implements RespondingHandler<ListPageRequest
         // Filter out hidden ids before truncating the page, because the page's last id becomes the cursor.
         Predicate<TransactionSummary> visible = one ->
                 TransactionAccess.allows(authorizer.quietly(), caller, AclOperation.DESCRIBE, one.transactionalId());
-        return transactions.page(request.after(), visible.and(filter)).thenApply(page -> {
-            ListTransactionsResponseData response = new ListTransactionsResponseData();
-            page.entries().forEach(one -> response.transactionStates().add(ListTransactionsHandler.state(one)));
-            return new ListPageResponse(PageApis.TRANSACTIONS, response, page.next());
-        });
+        return transactions
+                .page(request.after(), visible.and(filter))
+                .thenApply(page -> ListPageResponse.ofTransactions(
+                        page.entries().stream()
+                                .map(ListTransactionsHandler::state)
+                                .toList(),
+                        page.next(),
+                        page.partial()));
     }
 
     @Override

@@ -34,17 +34,15 @@ final class OpenPartitions {
     }
 
     /**
-     * Returns the transaction's partitions, except those in shards whose leader is missing or unreachable. Fails with
+     * Returns the transaction's partitions, with a placeholder for each shard whose leader is missing or unreachable. Fails with
      * the retriable COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
      */
     CompletableFuture<List<OpenPartition>> of(TransactionState state) {
         ClusterImage now = image.get();
         Map<Integer, List<Integer>> byLeader = new TreeMap<>();
         for (int id : state.participants().shards()) {
-            int leader = now.shard(id).map(ShardImage::leader).orElse(ShardImage.NO_LEADER);
-            if (leader != ShardImage.NO_LEADER) {
-                byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id);
-            }
+            now.shard(id).ifPresent(shard -> byLeader.computeIfAbsent(shard.leader(), any -> new ArrayList<>())
+                    .add(id));
         }
         List<CompletableFuture<List<OpenPartition>>> responses = new ArrayList<>();
         byLeader.forEach(
@@ -62,6 +60,11 @@ final class OpenPartitions {
         if (leader == nodeId) {
             return local.open(producerId, shards);
         }
+        List<OpenPartition> unavailable =
+                shards.stream().map(OpenPartition::ofUnavailableShard).toList();
+        if (leader == ShardImage.NO_LEADER) {
+            return CompletableFuture.completedFuture(unavailable);
+        }
         return peers.send(
                         leader,
                         ReplicationApis.OPEN_PARTITIONS,
@@ -69,7 +72,7 @@ final class OpenPartitions {
                         TIMEOUT)
                 .handle((reply, failure) -> {
                     if (failure != null) {
-                        return List.of();
+                        return unavailable;
                     }
                     OpenPartitionsResponse response = (OpenPartitionsResponse) reply;
                     if (response.error() != Errors.NONE) {

@@ -141,10 +141,10 @@ public final class TransactionCoordinator {
 
     /**
      * Lists the transactional ids in all partitions that this broker leads. Fails with COORDINATOR_LOAD_IN_PROGRESS
-     * while a partition is loading.
+     * while a partition is loading, and with COORDINATOR_NOT_AVAILABLE instead of omitting an unavailable one.
      */
     public CompletableFuture<List<TransactionSummary>> list() {
-        return partitions.inspectAll(core -> core.state().keys().stream()
+        return partitions.inspectComplete(core -> core.state().keys().stream()
                 .map(id -> TransactionSummary.of(id, core.state().get(id).orElseThrow()))
                 .toList());
     }
@@ -153,6 +153,7 @@ public final class TransactionCoordinator {
     public CompletableFuture<PageCollector.Page<TransactionSummary>> page(
             String after, Predicate<TransactionSummary> wanted) {
         int each = Math.max(MIN_IDS_PER_PARTITION, IDS_PER_PAGE / Math.max(1, partitions.count()));
+        boolean partial = partitions.isListingPartial();
         return partitions
                 .inspectAll(core -> {
                     PageCollector<TransactionSummary> next = new PageCollector<>(after, each);
@@ -166,7 +167,8 @@ public final class TransactionCoordinator {
                     });
                     return List.of(next);
                 })
-                .thenApply(PageCollector::join);
+                .thenApply(PageCollector::join)
+                .thenApply(page -> new PageCollector.Page<>(page.entries(), page.next(), partial));
     }
 
     /** Returns whether {@code name} is a transaction state. */

@@ -19,8 +19,9 @@ import java.util.function.Predicate;
  * One page of a list. Immutable.
  *
  * @param next the cursor for the next page, or "" if this is the last
+ * @param partial see {@link PageCollector.Page}
  */
-public record ListPage<T>(List<T> entries, String next) {
+public record ListPage<T>(List<T> entries, String next, boolean partial) {
     /** The number of concurrent lookups for one page. Each may cover tens of thousands of partitions. */
     private static final int CONCURRENT_LOOKUPS = 4;
 
@@ -30,12 +31,16 @@ public record ListPage<T>(List<T> entries, String next) {
         entries = List.copyOf(entries);
     }
 
+    public ListPage(List<T> entries, String next) {
+        this(entries, next, false);
+    }
+
     public static <T> ListPage<T> of(PageCollector.Page<T> page) {
-        return new ListPage<>(page.entries(), page.next());
+        return new ListPage<>(page.entries(), page.next(), page.partial());
     }
 
     public ListPage<T> filter(Predicate<T> test) {
-        return new ListPage<>(entries.stream().filter(test).toList(), next);
+        return new ListPage<>(entries.stream().filter(test).toList(), next, partial);
     }
 
     /** For a search, reports the number of these entries that it has covered if its results end at a cursor. */
@@ -50,7 +55,7 @@ public record ListPage<T>(List<T> entries, String next) {
     public ListPage<T> limit(int size, Function<T, String> cursor) {
         return entries.size() <= size
                 ? this
-                : new ListPage<>(entries.subList(0, size), cursor.apply(entries.get(size - 1)));
+                : new ListPage<>(entries.subList(0, size), cursor.apply(entries.get(size - 1)), partial);
     }
 
     /**
@@ -70,8 +75,8 @@ public record ListPage<T>(List<T> entries, String next) {
             List<R> found,
             long startNs) {
         if (from == entries.size() || (from > 0 && clock.nowNs() - startNs > LOOKUP_NS)) {
-            return CompletableFuture.completedFuture(
-                    new ListPage<>(found, from == entries.size() ? next : cursor.apply(entries.get(from - 1))));
+            return CompletableFuture.completedFuture(new ListPage<>(
+                    found, from == entries.size() ? next : cursor.apply(entries.get(from - 1)), partial));
         }
         int to = Math.min(entries.size(), from + CONCURRENT_LOOKUPS);
         return Futures.all(entries.subList(from, to).stream().map(lookup).toList())
@@ -88,7 +93,9 @@ public record ListPage<T>(List<T> entries, String next) {
 
     /** Builds a response with further fields. */
     public Response toResponse(String name, Function<T, Fields> fields, Map<String, ?> others) {
-        return Response.json(
-                Fields.of(name, entries.stream().map(fields)).withAll(others).withNonEmpty("next", next));
+        return Response.json(Fields.of(name, entries.stream().map(fields))
+                .withAll(others)
+                .withNonEmpty("next", next)
+                .withIf(partial, "incomplete", PageCollector.Page.UNAVAILABLE));
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.http.cluster;
 
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Describes the brokers of a cluster. Stateless. */
 final class Brokers {
@@ -32,7 +34,7 @@ final class Brokers {
                     .with("host", endpoint.map(Endpoint::host))
                     .with("port", endpoint.map(Endpoint::port))
                     .with("rack", broker.rack())
-                    .with("state", broker.fenced() ? "fenced" : broker.cordoned() ? "draining" : "up")
+                    .with("state", state(broker, reports.get(broker.id())))
                     .with("leads", led.getOrDefault(broker.id(), 0))
                     .with("shards", held.getOrDefault(broker.id(), 0))
                     .with("diskUsed", disk.map(one -> one.totalBytes() - one.usableBytes()))
@@ -43,5 +45,16 @@ final class Brokers {
                                     .map(DescribeHealthResponse::diskPercent)
                                     .filter(percent -> percent >= 0));
         });
+    }
+
+    /** Only an active controller fences a failed broker. The report is null if the broker was not queried. */
+    private static String state(BrokerImage broker, DescribeHealthResponse report) {
+        if (broker.fenced()) {
+            return "fenced";
+        }
+        if (report != null && report.error() != Errors.NONE) {
+            return "unreachable";
+        }
+        return broker.cordoned() ? "draining" : "up";
     }
 }

@@ -10,6 +10,7 @@ import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
 import io.braid.broker.operations.Listings;
+import io.braid.broker.transaction.OpenPartition;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
@@ -62,7 +64,8 @@ public final class TransactionRoutes {
                             response.entries().stream()
                                     .map(ListTransactionsResponseData.TransactionState::transactionalId)
                                     .toList(),
-                            response.next());
+                            response.next(),
+                            response.partial());
                     return ids.filter(search::occursIn)
                             .limit(paging.limit(), id -> id)
                             .lookUp(call.client().runtime(), id -> id, id -> describe(call.client(), id)
@@ -132,16 +135,15 @@ public final class TransactionRoutes {
     }
 
     private static Response toResponse(Call call, TransactionState state) {
-        Stream<Fields> topics = state.topics().stream().map(topic -> Fields.of("name", topic.topic())
+        Stream<Fields> topics = topics(state).map(topic -> Fields.of("name", topic.topic())
                 .with("partitions", topic.partitions().stream().sorted()));
         return Response.json(summary(call, state).with("topics", topics));
     }
 
     /** Omits the list of partitions, which a page must not retain. */
     private static Fields summary(Call call, TransactionState state) {
-        int partitions = state.topics().stream()
-                .mapToInt(topic -> topic.partitions().size())
-                .sum();
+        int partitions =
+                topics(state).mapToInt(topic -> topic.partitions().size()).sum();
         boolean open = OPEN.contains(state.transactionState()) && state.transactionStartTimeMs() >= 0;
         return Fields.of("id", state.transactionalId())
                 .with("state", state.transactionState())
@@ -149,6 +151,14 @@ public final class TransactionRoutes {
                 .with("producerEpoch", state.producerEpoch())
                 .with("timeoutMs", state.transactionTimeoutMs())
                 .with("partitions", partitions)
+                .withIf(
+                        state.topics().find(OpenPartition.UNAVAILABLE_SHARD) != null,
+                        "incomplete",
+                        "a shard of the transaction is unavailable; find it with braid health")
                 .withIf(open, "openMs", Math.max(0, call.client().runtime().wallMs() - state.transactionStartTimeMs()));
+    }
+
+    private static Stream<TopicData> topics(TransactionState state) {
+        return state.topics().stream().filter(topic -> !topic.topic().equals(OpenPartition.UNAVAILABLE_SHARD));
     }
 }

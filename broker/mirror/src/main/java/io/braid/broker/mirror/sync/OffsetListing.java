@@ -37,6 +37,10 @@ final class OffsetListing {
 
     CompletableFuture<LinkOffsetsResponse> read(Cursor from) {
         then(node.groups().page(new GroupsPageRequest("", from.groupId(), List.of(), List.of())), page -> {
+            if (page.partial()) {
+                response.complete(new LinkOffsetsResponse());
+                return;
+            }
             groups = page.groups().iterator();
             lastListed = page.next();
             continueAt(from);

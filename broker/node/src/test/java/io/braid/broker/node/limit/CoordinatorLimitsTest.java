@@ -473,8 +473,9 @@ class CoordinatorLimitsTest {
         assertThat(checkpoints())
                 .as("the load opened the checkpoint instead of replacing it")
                 .isEqualTo(checkpoints);
-        awaitLong("the normal group is listed").until(() -> listGroups().groups().stream()
-                .anyMatch(group -> group.groupId().equals(NORMAL)));
+        awaitLong("the normal group is listed").untilAsserted(() -> assertThat(get("/v1/groups?prefix=" + NORMAL))
+                .contains('"' + NORMAL + '"', "incomplete"));
+        assertThat(listGroups().errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
         awaitLong("a producer can be initialized").until(() -> initProducer(NORMAL, 1000), Errors.NONE::equals);
     }
 
@@ -568,9 +569,13 @@ class CoordinatorLimitsTest {
     }
 
     private static String overview() throws Exception {
+        return get("/v1/overview");
+    }
+
+    private static String get(String path) throws Exception {
         String login = Base64.getEncoder().encodeToString("u0:secret".getBytes(StandardCharsets.UTF_8));
         return new TestHttpClient(node.adminAddress())
-                .get("/v1/overview", "Authorization", "Basic " + login)
+                .get(path, "Authorization", "Basic " + login)
                 .text();
     }
 }
