@@ -3,6 +3,7 @@ package io.braid.controller;
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.CreationStamps;
 import io.braid.image.DeadLetterOwner;
 import io.braid.image.MetadataRecord;
 import io.braid.image.TopicImage;
@@ -24,6 +25,9 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Decides config changes. The broker validates keys and values beforehand. */
 final class ConfigDecisions {
+    /** About the size of the maximum number of keys with the longest topic names, so more short names enlarge no record. */
+    private static final int MAX_SUBSCRIPTION_BYTES = 300_000;
+
     private ConfigDecisions() {}
 
     /** Decides the command, except for the topics whose new configs {@code guard} rejects. */
@@ -49,6 +53,7 @@ final class ConfigDecisions {
             Map<String, String> before = image.config(change.resourceType(), name);
             Map<String, String> after = new TreeMap<>(change.replaceAll() ? Map.of() : before);
             Optional<String> problem = applyAll(change.operations(), after)
+                    .or(() -> checkSize(change, after, image))
                     .or(() -> checkAppended(change, after, image))
                     .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)))
                     .or(() -> topic.flatMap(changed -> PlacementEpochs.check(changed, after)));
@@ -57,6 +62,8 @@ final class ConfigDecisions {
                 continue;
             }
             topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
+            topic.ifPresent(changed -> after.compute(
+                    CreationStamps.CONFIG, (key, value) -> changed.configs().get(key)));
             Optional<Item> rejected = topic.flatMap(changed -> guard.apply(changed, after));
             if (rejected.isPresent()) {
                 items.add(rejected.get());
@@ -133,7 +140,18 @@ final class ConfigDecisions {
                     configs.put(key, subtracted(configs.getOrDefault(key, operation.inherited()), operation));
             }
         }
-        return configs.size() > Limits.MAX_CONFIG_KEYS
+        return Optional.empty();
+    }
+
+    private static Optional<String> checkSize(ConfigChange change, Map<String, String> configs, ClusterImage image) {
+        boolean smallSubscriptions = change.resourceType() == ClusterImage.QUEUE_SUBSCRIPTION_RESOURCE
+                && image.metadataVersion() >= MetadataVersion.GROUP_STARTS
+                && configs.entrySet().stream()
+                                .mapToLong(entry -> entry.getKey().length()
+                                        + entry.getValue().length())
+                                .sum()
+                        <= MAX_SUBSCRIPTION_BYTES;
+        return configs.size() > Limits.MAX_CONFIG_KEYS && !smallSubscriptions
                 ? Optional.of("more than " + Limits.MAX_CONFIG_KEYS + " keys")
                 : Optional.empty();
     }

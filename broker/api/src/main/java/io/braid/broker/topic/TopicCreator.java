@@ -9,10 +9,12 @@ import io.braid.broker.handler.MetadataShares;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.CreationStamps;
 import io.braid.image.PrefixRules;
 import io.braid.protocol.Principal;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 
@@ -90,8 +93,9 @@ public final class TopicCreator {
             overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);
         }
         boolean compacted = newConfigs.check(image, dynamic, name, overrides).compacted();
+        Uuid id = metadata.runtime().randomUuid();
         return new NewTopic(
-                metadata.runtime().randomUuid(),
+                image.metadataVersion() >= MetadataVersion.GROUP_STARTS ? CreationStamps.blank(id) : id,
                 name,
                 partitions,
                 replicationFactor,

@@ -3,9 +3,11 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
 import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import java.util.HexFormat;
@@ -141,6 +143,8 @@ class AddedPartitionsTest {
         subscribe("", names);
         assertThat(names).allMatch(name -> driver.committed("g", name, 0) == -1);
         grow(driver);
+        driver.controller.apply(new Command.AlterConfigs(
+                List.of(new ConfigChange(ClusterImage.TOPIC_RESOURCE, "t", true, List.of())), false));
 
         driver.restart();
 
