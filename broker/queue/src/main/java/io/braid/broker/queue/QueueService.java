@@ -323,8 +323,12 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
         suspensions.add(CopyKey.at(topicId, source));
         return hasStatePartition(source.shardId())
                 ? call(
-                        source.shardId(),
-                        core -> CarriedQueues.encode(core.moves().export(CopyKey.at(topicId, source))))
+                                source.shardId(),
+                                core -> core.moves().awaitsStart(topicId)
+                                        ? Optional.<byte[]>empty()
+                                        : Optional.of(CarriedQueues.encode(
+                                                core.moves().export(CopyKey.at(topicId, source)))))
+                        .thenApply(state -> state.orElseThrow(Errors.COORDINATOR_LOAD_IN_PROGRESS::exception))
                 : CompletableFuture.completedFuture(new byte[0]);
     }
 

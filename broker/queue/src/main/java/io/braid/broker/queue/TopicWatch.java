@@ -19,7 +19,7 @@ final class TopicWatch implements FetchInterest {
     private final TopicIo.Listener listener;
     private final Executor inbox;
     private final PartitionBits written = new PartitionBits();
-    /** The partitions that were written while the survey waited. Passes to the survey's thread with the snapshot. */
+    /** The partitions that were written while the survey waited, which the listener charges. Passes to the survey's thread with the snapshot. */
     private final PartitionBits writtenEarly = new PartitionBits();
 
     /** Null unless the survey is in progress. */
@@ -36,13 +36,16 @@ final class TopicWatch implements FetchInterest {
 
     /** Returns the {@link TopicIo} of a shard. */
     static TopicIo of(Shards shards, int shardId, Executor inbox, TopicSurveys surveys) {
-        return (topicId, timestampMs, listener) -> {
+        return (topicId, timestampMs, startLsn, listener) -> {
             TopicWatch watch = new TopicWatch(listener, inbox);
-            shards.read(shardId, (snapshots, removal) -> watch.begin(snapshots, topicId, timestampMs, surveys), () -> {
-                if (!watch.registered) {
-                    watch.onChange();
-                }
-            });
+            shards.read(
+                    shardId,
+                    (snapshots, removal) -> watch.begin(snapshots, topicId, timestampMs, startLsn, surveys),
+                    () -> {
+                        if (!watch.registered) {
+                            watch.onChange();
+                        }
+                    });
             return () -> {
                 watch.end();
                 shards.unregister(shardId, (snapshots, removal) -> removal.remove(topicId, ALL_PARTITIONS, watch));
@@ -51,17 +54,23 @@ final class TopicWatch implements FetchInterest {
     }
 
     /** Registers the watch and fixes the position of {@code latest}, which must not depend on how long the survey waits. */
-    private void begin(Shards.Snapshots snapshots, Uuid topicId, long timestampMs, TopicSurveys surveys) {
+    private void begin(
+            Shards.Snapshots snapshots, Uuid topicId, long timestampMs, long storedLsn, TopicSurveys surveys) {
         CommittedLog committed = snapshots.committedLog(Long.MAX_VALUE, null).orElse(null);
         if (ended || committed == null) {
             return;
         }
         snapshots.watchTopic(topicId, this);
-        awaitsSnapshot = timestampMs == QueueSettings.LATEST;
-        long startLsn = committed.log().offsets().lsn(committed.endOffset());
-        TopicSurveys.Starts starts = (topic, partition, snapshot) -> writtenEarly.contains(partition)
-                ? ((PartitionView) snapshot.view().orElseThrow()).startOffsetAt(startLsn)
-                : QueueLog.of(topic, partition, snapshot, false).findOffset(timestampMs);
+        boolean resumes = storedLsn >= 0;
+        awaitsSnapshot = !resumes && timestampMs == QueueSettings.LATEST;
+        long startLsn = resumes ? storedLsn : committed.log().offsets().lsn(committed.endOffset());
+        if (awaitsSnapshot) {
+            post(() -> listener.onStart(startLsn));
+        }
+        TopicSurveys.Starts starts = (topic, partition, snapshot) ->
+                (resumes && snapshot.view().isPresent()) || writtenEarly.contains(partition)
+                        ? ((PartitionView) snapshot.view().orElseThrow()).startOffsetAt(startLsn)
+                        : QueueLog.of(topic, partition, snapshot, false).findOffset(timestampMs);
         survey = surveys.survey(committed.log().shardId(), topicId, () -> awaitsSnapshot = false, starts);
         registered = true;
         var unused = survey.whenComplete((result, thrown) -> post(() -> onSurveyed(result, thrown)));

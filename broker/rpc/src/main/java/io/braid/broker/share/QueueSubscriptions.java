@@ -21,7 +21,7 @@ import org.apache.kafka.common.internals.Topic;
  */
 public final class QueueSubscriptions {
     private static final byte RESOURCE = ClusterImage.QUEUE_SUBSCRIPTION_RESOURCE;
-    /** A resource has at most 1,000 keys and is rewritten on each change, so a group's topics are spread over several. */
+    /** A resource has a limited size and is rewritten on each change, so a group's topics are spread over several. */
     private static final int BUCKETS = 32;
 
     private QueueSubscriptions() {}

@@ -1,5 +1,6 @@
 package io.braid.broker.share;
 
+import io.braid.broker.config.QueueKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -10,20 +11,23 @@ import io.braid.image.Footprint;
 import io.braid.protocol.Principal;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores {@link QueueSubscriptions} in the background, so that no fetch waits for the controller. Each user has at most one command in
- * flight, and a limited backlog. Thread-safe; nothing blocks.
+ * Stores {@link QueueSubscriptions}. A worker that depends on one waits for it; see {@link #require}. The others are stored in the
+ * background, where each user has at most one command in flight, and a limited backlog. Thread-safe; nothing blocks.
  */
 public final class SubscriptionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionWriter.class);
@@ -73,6 +77,47 @@ public final class SubscriptionWriter {
         this.afterPause = metadata.runtime().delayed(1, TimeUnit.SECONDS);
     }
 
+    /**
+     * Stores the missing subscriptions without which a group could skip the first records of later partitions. The caller
+     * must reject the worker if the result is an error.
+     */
+    public CompletableFuture<ApiError> require(Principal user, String group, List<String> topics) {
+        ClusterImage image = metadata.image();
+        String reset = image.config(ClusterImage.GROUP_RESOURCE, group).get(QueueKeys.AUTO_OFFSET_RESET.name());
+        return image.metadataVersion() < MetadataVersion.GROUP_STARTS || "earliest".equals(reset)
+                ? CompletableFuture.completedFuture(ApiError.NONE)
+                : storePages(user, group, topics.iterator(), image);
+    }
+
+    private CompletableFuture<ApiError> storePages(
+            Principal user, String group, Iterator<String> topics, ClusterImage image) {
+        Backlog page = new Backlog();
+        while (topics.hasNext() && page.bytes < MAX_BYTES_PER_USER) {
+            String topic = topics.next();
+            QueueSubscriptions.addition(image, group, topic).ifPresent(change -> page.add(topic, change));
+        }
+        if (page.changes.isEmpty()) {
+            return CompletableFuture.completedFuture(ApiError.NONE);
+        }
+        return submit(user, page.toCommand())
+                .thenCompose(error -> error.isSuccess()
+                        ? storePages(user, group, topics, image)
+                        : CompletableFuture.completedFuture(explain(error)));
+    }
+
+    private static ApiError explain(ApiError error) {
+        String problem = error.is(Errors.INVALID_CONFIG)
+                ? "The group has subscribed to too many topics. Use a view"
+                : "The group's subscription was not stored (" + error.messageWithFallback() + "). Retry";
+        return new ApiError(error.error(), problem + ", or set share.auto.offset.reset=earliest for the group.");
+    }
+
+    private CompletableFuture<ApiError> submit(Principal user, Command command) {
+        return CompletableFuture.completedFuture(command)
+                .thenCompose(next -> metadata.submitFor(user, next))
+                .handle((result, thrown) -> thrown == null ? errorOf(result) : ApiError.fromThrowable(thrown));
+    }
+
     /** Starts to store a subscription unless it exists. Returns false if the caller should check again later. */
     public boolean ensure(Principal user, String group, String topic) {
         ClusterImage image = metadata.image();
@@ -104,22 +149,19 @@ public final class SubscriptionWriter {
     }
 
     private void send(Principal user, Command command, int attempt) {
-        var unused = CompletableFuture.completedFuture(command)
-                .thenCompose(next -> metadata.submitFor(user, next))
-                .whenComplete((result, thrown) -> {
-                    ApiError error = thrown == null ? errorOf(result) : ApiError.fromThrowable(thrown);
-                    if (error.isSuccess()) {
-                        sendNext(user);
-                    } else if (error.error().exception() instanceof RetriableException && attempt < MAX_ATTEMPTS) {
-                        afterPause.execute(() -> send(user, command, attempt + 1));
-                    } else {
-                        LOG.warn(
-                                "event=queue_subscription_failed user={} reason=\"{}\" action=\"set share.auto.offset.reset=earliest, or new partitions may skip records\"",
-                                user,
-                                error.messageWithFallback());
-                        afterPause.execute(() -> sendNext(user));
-                    }
-                });
+        var unused = submit(user, command).thenAccept(error -> {
+            if (error.isSuccess()) {
+                sendNext(user);
+            } else if (error.error().exception() instanceof RetriableException && attempt < MAX_ATTEMPTS) {
+                afterPause.execute(() -> send(user, command, attempt + 1));
+            } else {
+                LOG.warn(
+                        "event=queue_subscription_failed user={} reason=\"{}\" action=\"set share.auto.offset.reset=earliest, or new partitions may skip records\"",
+                        user,
+                        error.messageWithFallback());
+                afterPause.execute(() -> sendNext(user));
+            }
+        });
     }
 
     private static ApiError errorOf(CommandResult result) {

@@ -19,8 +19,10 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +90,33 @@ class ControllerFailuresTest implements MetadataSource {
 
         assertThat(writer.ensure(Principal.ANONYMOUS, "workers", "second")).isTrue();
         assertThat(writer.ensure(Principal.ANONYMOUS, "workers", "first")).isFalse();
+    }
+
+    @Test
+    void workerWaitsForItsSubscriptionAndReceivesItsFailure() {
+        SubscriptionWriter writer = new SubscriptionWriter(this);
+        var rejected = writer.require(Principal.ANONYMOUS, "workers", List.of("jobs"));
+        assertThat(rejected).isNotDone();
+        fail(Errors.POLICY_VIOLATION);
+        assertThat(rejected.join().message()).contains("share.auto.offset.reset=earliest");
+
+        List<String> topics =
+                IntStream.range(0, 40_000).mapToObj(i -> "jobs" + i).toList();
+        var stored = writer.require(Principal.ANONYMOUS, "workers", topics);
+        while (!stored.isDone()) {
+            apply();
+        }
+        assertThat(stored).isCompletedWithValue(ApiError.NONE);
+        assertThat(writer.require(Principal.ANONYMOUS, "workers", topics)).isCompletedWithValue(ApiError.NONE);
+
+        var excessive = writer.require(
+                Principal.ANONYMOUS,
+                "workers",
+                topics.stream().map(name -> name + "x".repeat(230)).toList());
+        while (!excessive.isDone()) {
+            apply();
+        }
+        assertThat(excessive.join().message()).contains("too many topics");
     }
 
     private Submitted next() {

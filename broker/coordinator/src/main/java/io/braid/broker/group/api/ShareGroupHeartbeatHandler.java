@@ -7,9 +7,11 @@ import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.share.ShareHeartbeat;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.share.QueueStateTopic;
+import io.braid.broker.share.SubscriptionWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,15 +44,28 @@ public final class ShareGroupHeartbeatHandler
                         ? rejected(missing)
                         : groups.decide(
                                 request.groupId(), context -> new ShareHeartbeat(context, request, from).decide()))
-                .thenApply(response -> {
-                    if (response.errorCode() == Errors.NONE.code()
-                            && request.memberEpoch() >= 0
-                            && request.subscribedTopicNames() != null) {
-                        // A fetch cannot name a topic that does not exist yet.
-                        request.subscribedTopicNames().forEach(topic -> stateTopic
-                                .subscriptions()
-                                .ensure(caller.principal(), request.groupId(), topic));
+                .thenCompose(response -> response.errorCode() == Errors.NONE.code()
+                                && request.memberEpoch() >= 0
+                                && request.subscribedTopicNames() != null
+                        ? subscribe(caller, request, response)
+                        : CompletableFuture.completedFuture(response));
+    }
+
+    /** Withholds the assignment until the subscription is stored. After an error, a member sends its topics again. */
+    private CompletableFuture<ShareGroupHeartbeatResponseData> subscribe(
+            Caller caller, ShareGroupHeartbeatRequestData request, ShareGroupHeartbeatResponseData response) {
+        SubscriptionWriter writer = stateTopic.subscriptions();
+        return writer.require(caller.principal(), request.groupId(), request.subscribedTopicNames())
+                .thenApply(error -> {
+                    if (error.isFailure()) {
+                        boolean retriable = error.error().exception() instanceof RetriableException;
+                        return ShareHeartbeat.errorResponse(new ApiError(
+                                retriable ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.GROUP_MAX_SIZE_REACHED,
+                                error.message()));
                     }
+                    // A fetch cannot name a topic that does not exist yet.
+                    request.subscribedTopicNames()
+                            .forEach(topic -> writer.ensure(caller.principal(), request.groupId(), topic));
                     return response;
                 });
     }

@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.RecordSchemas;
+import io.braid.broker.share.SubscriptionWriter;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
@@ -29,11 +30,13 @@ public final class WorkerRoutes {
     private final Cluster cluster;
     private final RecordSchemas schemas;
     private final ShareGroups groups;
+    private final SubscriptionWriter subscriptions;
 
     public WorkerRoutes(Cluster cluster, RecordSchemas schemas) {
         this.cluster = cluster;
         this.schemas = schemas;
         this.groups = new ShareGroups(cluster);
+        this.subscriptions = new SubscriptionWriter(cluster.metadata());
     }
 
     public List<Route> routes() {
@@ -54,7 +57,15 @@ public final class WorkerRoutes {
             cluster.authorize(call, AclOperation.READ, name);
             TopicImage topic = cluster.image().topic(name).orElseThrow(() -> Cluster.missing(name));
             Receive receive = new Receive(call, body, topic, schemas);
-            return groups.ensure(call).thenCompose(exists -> receive.run());
+            return groups.ensure(call)
+                    .thenCompose(exists ->
+                            subscriptions.require(call.caller().principal(), call.path("group"), List.of(name)))
+                    .thenComposeAsync(
+                            error -> {
+                                HttpError.check(error.error().code(), error.message());
+                                return receive.run();
+                            },
+                            call.client().executor());
         });
     }
 

@@ -34,6 +34,15 @@ public final class QueueMoves {
         this.suspensions = suspensions;
     }
 
+    /** Returns whether an export must wait for a survey, because a group's start is an LSN that means nothing in another shard. */
+    public boolean awaitsStart(Uuid topicId) {
+        boolean waits = false;
+        for (WideTopic topic : core.wideTopics().all()) {
+            waits |= topic.id().topicId().equals(topicId) && topic.continueStart();
+        }
+        return waits;
+    }
+
     /** Returns the state of a suspended copy. Reloads its queues from that state, which drops their locks and I/O. */
     public List<QueueRecord> export(CopyKey copy) {
         List<QueueRecord> all = new ArrayList<>(core.wideTopics().export(copy));

@@ -36,6 +36,9 @@ public interface TopicIo {
 
     /** Receives the events of a watch, within a {@link QueueRequest}. */
     interface Listener {
+        /** Reports the LSN that {@code latest} means for this watch, before its survey. */
+        void onStart(long lsn);
+
         void onSurvey(Survey survey);
 
         /** Reports a commit that the survey may not include. It can precede {@link #onSurvey}. */
@@ -49,7 +52,8 @@ public interface TopicIo {
      * Surveys the partitions that have never moved, and then reports their commits.
      *
      * @param timestampMs selects the survey's start offsets; see {@link QueueIo#findOffset}
+     * @param startLsn the LSN of an earlier {@link Listener#onStart}, which then selects the start offsets, or -1
      * @return ends the watch; the listener then receives no more events
      */
-    Runnable watch(Uuid topicId, long timestampMs, Listener listener);
+    Runnable watch(Uuid topicId, long timestampMs, long startLsn, Listener listener);
 }

@@ -11,6 +11,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
+import io.braid.controller.MetadataVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -37,6 +38,9 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
     static final long UNKNOWN = -1;
 
     private static final Row STARTED = new Row(Row.Table.POSITION, -1, 1);
+    /** The key of the row with {@link #startLsn}. */
+    private static final long START_LSN_KEY = -3;
+
     private static final int EMPTY_BYTES = 1400;
     private static final int WAITER_BYTES = 56;
     /** The size of a cursor just after the table has grown. */
@@ -65,6 +69,9 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
     private String principal = "";
     private boolean started;
     private long chargedBytes;
+
+    /** The position of {@code latest}, from the first fetch until a survey has translated it into cursors. */
+    private long startLsn = UNKNOWN;
     /** Null unless the topic is being watched. */
     private Runnable endWatch;
 
@@ -232,10 +239,26 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
                     .watch(
                             id.topicId(),
                             started ? QueueSettings.EARLIEST : settings.startTimestampMs(core.nowMs()),
+                            startLsn,
                             this);
         }
         charge();
         return Acquisition.READING;
+    }
+
+    @Override
+    public void onStart(long lsn) {
+        if (core.image().metadataVersion() >= MetadataVersion.GROUP_STARTS) {
+            store(List.of(new Row(Row.Table.POSITION, START_LSN_KEY, lsn)));
+        }
+    }
+
+    /** Returns whether the start is still an LSN, and in that case ensures that a survey translates it. */
+    boolean continueStart() {
+        if (startLsn != UNKNOWN && core.nowMs() >= retryAtMs) {
+            watch();
+        }
+        return startLsn != UNKNOWN;
     }
 
     @Override
@@ -345,10 +368,13 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
         if (row.key() == Owner.ROW_KEY) {
             chargeFor(0);
             owner = new Owner(row.field(0));
+        } else if (row.key() == START_LSN_KEY) {
+            startLsn = started ? UNKNOWN : row.field(0);
         } else if (row.key() != STARTED.key()) {
             cursors.put(row.key(), row.field(0));
         } else if (!started) {
             started = true;
+            startLsn = UNKNOWN;
             cursors.values().removeIf(cursor -> cursor == 0);
             cursors.compact();
         }
@@ -360,6 +386,8 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
         cursors.forEachLong((partition, cursor) -> rows.add(new Row(Row.Table.POSITION, partition, cursor)));
         if (started) {
             rows.add(STARTED);
+        } else if (startLsn != UNKNOWN) {
+            rows.add(new Row(Row.Table.POSITION, START_LSN_KEY, startLsn));
         }
         emit(rows, records);
     }
@@ -371,12 +399,13 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
         }
     }
 
+    /** Until the first survey ends, the watch has a second set of the unread partitions. */
     private void charge() {
         chargeFor(EMPTY_BYTES
                 + Footprint.of(id.group())
                 + 2L * Long.BYTES * cursors.capacity()
                 + (long) WAITER_BYTES * waiters.size()
-                + unread.heapBytes()
+                + (started ? 1 : 2) * unread.heapBytes()
                 + deferred.heapBytes());
     }
 

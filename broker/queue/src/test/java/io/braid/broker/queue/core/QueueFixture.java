@@ -217,7 +217,7 @@ final class QueueFixture implements QueueIo {
                                 backoff,
                                 new QueueSettings.DeadLetters(deadLetterTopic ? DEAD.name() : "", false)),
                         (queue, listener) -> open(listener),
-                        (topicId, timestampMs, listener) -> {
+                        (topicId, timestampMs, startLsn, listener) -> {
                             throw new AssertionError("the topic is not wide");
                         },
                         task -> io.add(() -> run(c -> task.run())),

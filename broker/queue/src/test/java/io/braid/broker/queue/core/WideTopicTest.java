@@ -13,6 +13,7 @@ import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.share.Acknowledgement;
+import io.braid.broker.share.PartitionBits;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueDelivery.Availability;
 import io.braid.broker.share.QueueEvents;
@@ -28,6 +29,7 @@ import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -58,6 +60,11 @@ class WideTopicTest {
     private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
     private final Set<TopicIo.Listener> watches = new LinkedHashSet<>();
     private ClusterImage image = imageAt(MetadataVersion.QUEUE_SUBSCRIPTIONS);
+
+    /** The partition of each record, by LSN. */
+    private final List<Integer> shardLog = new ArrayList<>();
+
+    private boolean surveysWait;
     private long nowMs = 1_000_000;
     private CoordinatorMemory memory;
     private QueueCore core;
@@ -240,6 +247,43 @@ class WideTopicTest {
         assertThat(new Session("shop", 10).drain()).containsExactly("6@0");
     }
 
+    @Test
+    void startOutlastsAFailoverAndDelaysAMoveUntilItsSurveyEnds() {
+        produce(5, 2, 0);
+        fetchWithoutASurvey();
+        assertThat(HexFormat.of().formatHex(FORMAT.value(stateLog.get(1)))).isEqualTo("000000" + "00050204");
+        produce(5, 1, 0);
+        produce(6, 1, 0);
+        stateLog.clear();
+        core.state().keys().forEach(key -> core.state().snapshot(key, this::append));
+        surveysWait = false;
+        failOver();
+
+        assertThat(this.<Boolean>call(c -> c.moves().awaitsStart(TOPIC))).isTrue();
+        completeIo();
+        assertThat(this.<Boolean>call(c -> c.moves().awaitsStart(TOPIC))).isFalse();
+        assertThat(new Session("shop", 10).drain()).containsExactly("5@2", "6@0");
+    }
+
+    @Test
+    void partitionsThatAreWrittenDuringTheFirstSurveyAreChargedForTheWatchToo() {
+        fetchWithoutASurvey();
+        long before = memory.usedBytes();
+        produce(5, 1, 0);
+        completeIo();
+        PartitionBits written = new PartitionBits();
+        written.add(5);
+        assertThat(memory.usedBytes() - before).isEqualTo(2 * written.heapBytes());
+    }
+
+    private void fetchWithoutASurvey() {
+        image = imageAt(MetadataVersion.GROUP_STARTS);
+        surveysWait = true;
+        Waiter waiter = new Waiter(new QueueId("shop", TOPIC, 0), new Session("shop", 1));
+        call(c -> c.acquire(new QueueDelivery.Demand("m", "User:shop", 100, 1 << 20, true), List.of(waiter)));
+        completeIo();
+    }
+
     private static ClusterImage imageAt(short level) {
         return ClusterImage.EMPTY.apply(
                 1,
@@ -289,13 +333,19 @@ class WideTopicTest {
         advance(0);
     }
 
-    private Runnable watch(Uuid topicId, long timestampMs, TopicIo.Listener listener) {
+    private Runnable watch(Uuid topicId, long timestampMs, long startLsn, TopicIo.Listener listener) {
         assertThat(topicId).isEqualTo(TOPIC);
         TopicIo.Survey survey = new TopicIo.Survey();
+        int lsn = startLsn >= 0 ? (int) startLsn : timestampMs == QueueSettings.LATEST ? shardLog.size() : 0;
         logs.forEach((partition, one) ->
-                survey.add(partition, timestampMs == QueueSettings.LATEST ? one.log.size() : 0, one.log.size()));
+                survey.add(partition, Collections.frequency(shardLog.subList(0, lsn), partition), one.log.size()));
+        if (startLsn < 0 && timestampMs == QueueSettings.LATEST) {
+            inbox.add(() -> listener.onStart(lsn));
+        }
         watches.add(listener);
-        inbox.add(() -> listener.onSurvey(survey));
+        if (!surveysWait) {
+            inbox.add(() -> listener.onSurvey(survey));
+        }
         return () -> watches.remove(listener);
     }
 
@@ -306,6 +356,7 @@ class WideTopicTest {
     /** Writes records with distinct keys. */
     private void produce(int partition, int count, long dueMs) {
         int first = log(partition).log.size();
+        shardLog.addAll(Collections.nCopies(count, partition));
         watches.forEach(watch -> inbox.add(() -> watch.onRecords(partition)));
         log(partition).produce(count, i -> new Job(1 + first + i, 0, dueMs));
     }
