@@ -478,7 +478,9 @@ public sealed interface Command {
     record AlterSchemas(SchemaChange change, SchemaQuota quota) implements Command {
         @Override
         public short sinceMetadataVersion() {
-            return MetadataVersion.SCHEMAS;
+            return change instanceof SchemaChange.ForceDelete
+                    ? MetadataVersion.FORCED_SCHEMA_DELETION
+                    : MetadataVersion.SCHEMAS;
         }
     }
 

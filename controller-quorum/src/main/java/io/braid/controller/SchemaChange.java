@@ -47,6 +47,9 @@ public sealed interface SchemaChange {
         public static final int ALL = 0;
     }
 
+    /** Soft-deletes like {@link Delete}, even if other schemas refer to the versions. Those schemas remain usable. */
+    record ForceDelete(String subject, int version) implements SchemaChange {}
+
     /**
      * Changes settings, such as the compatibility level and the mode. In a read-only mode, only the mode can change.
      *

@@ -30,6 +30,7 @@ import io.braid.image.StoredSchema;
  * Change 4, Configure        subject, list of (key, value), force bool
  * Change 5, Copy             optional link id, the source's next id, list of (subject, version, deleted bool, optional
  *                              schema, list of referenced fingerprints, list of (key, value))
+ * Change 6, ForceDelete      subject, version (0 for all). Level 16
  * Record 1, SchemaStored     schema, owner
  * Record 2, SchemaVersion    subject, version, id, deleted bool, owner
  * Record 3, VersionRemoved   subject, version. Also removes the schema unless another version has it
@@ -51,6 +52,7 @@ public final class SchemaCodecs {
             .add(3, SchemaChange.Delete.class, STRING, SINT32, BOOL)
             .add(4, SchemaChange.Configure.class, STRING, CONFIGS, BOOL)
             .add(5, SchemaChange.Copy.class, UUID.optional(), SINT32, COPY.list())
+            .add(6, SchemaChange.ForceDelete.class, STRING, SINT32)
             .codec();
 
     static final Codec<SchemaRecord> RECORD = new Formats<SchemaRecord>("schema record")

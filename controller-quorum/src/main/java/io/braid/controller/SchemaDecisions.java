@@ -27,12 +27,14 @@ final class SchemaDecisions {
     private final SchemaTable before;
     private final SchemaEdit edit;
     private final String owner;
+    private final String forceHint;
 
     private SchemaDecisions(ClusterImage image, SchemaQuota quota) {
         links = image.mirrorLinks();
         before = image.schemas();
         edit = new SchemaEdit(before, quota);
         owner = quota.owner();
+        forceHint = image.metadataVersion() >= MetadataVersion.FORCED_SCHEMA_DELETION ? ", or force the deletion" : "";
     }
 
     static Decision decide(Command.AlterSchemas command, ClusterImage image) {
@@ -50,7 +52,9 @@ final class SchemaDecisions {
         } else if (change instanceof SchemaChange.Import imported) {
             return CommandResult.done(importVersion(imported));
         } else if (change instanceof SchemaChange.Delete delete) {
-            return delete(delete);
+            return delete(delete, false);
+        } else if (change instanceof SchemaChange.ForceDelete forced) {
+            return delete(new SchemaChange.Delete(forced.subject(), forced.version(), false), true);
         }
         return configure((SchemaChange.Configure) change);
     }
@@ -114,7 +118,7 @@ final class SchemaDecisions {
         }
     }
 
-    private CommandResult delete(SchemaChange.Delete change) {
+    private CommandResult delete(SchemaChange.Delete change, boolean forced) {
         String subject = change.subject();
         requireWritable(subject);
         if (!change.permanent()) {
@@ -124,11 +128,11 @@ final class SchemaDecisions {
         Set<SchemaVersion> together = Set.copyOf(deleted);
         for (SchemaVersion version : deleted) {
             for (SchemaVersion referrer : before.referrers(subject, version.version())) {
-                if ((change.permanent() || !referrer.deleted()) && !together.contains(referrer)) {
+                if (!forced && (change.permanent() || !referrer.deleted()) && !together.contains(referrer)) {
                     throw new Rejection(
                             SchemaEdit.REFERENCED,
                             "the schema " + referrer.id() + " refers to " + SchemaEdit.name(version)
-                                    + "; first delete that schema" + (change.permanent() ? " permanently" : ""));
+                                    + "; first delete that schema" + (change.permanent() ? " permanently" : forceHint));
                 }
             }
             edit.add(

@@ -357,6 +357,7 @@ class CodecTest {
                         new SchemaChange.Import("s", 7, SCHEMA, 2, true),
                         "0200" + "01730000000000000007" + SCHEMA_HEX + "0401"),
                 schema(new SchemaChange.Delete("s", 2, true), "0300" + "01730401"),
+                schema(new SchemaChange.ForceDelete("s", 2), "0600" + "017304"),
                 schema(new SchemaChange.Configure("s", "k", "v", true), "0400" + "017301016b017601"),
                 schema(
                         new SchemaChange.Copy(

@@ -25,6 +25,9 @@ final class SchemasDeleteCommand extends RegistryCommand {
     @Option(names = "--permanent", description = "Also remove the schemas, so their records cannot be decoded.")
     private boolean permanent;
 
+    @Option(names = "--force", description = "Soft-delete even if other schemas refer to the versions.")
+    private boolean force;
+
     @Mixin
     private DryRun dryRun = new DryRun();
 
@@ -53,7 +56,7 @@ final class SchemasDeleteCommand extends RegistryCommand {
             String path = "/subjects/" + segment(subject)
                     + version.map(number -> "/versions/" + number).orElse("");
             if (!selected(registry, false).isEmpty()) {
-                registry.send("DELETE", path, "");
+                registry.send("DELETE", force ? path + "?force=true" : path, "");
             }
             if (permanent) {
                 registry.send("DELETE", path + "?permanent=true", "");

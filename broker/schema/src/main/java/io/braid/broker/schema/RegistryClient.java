@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +63,27 @@ public final class RegistryClient {
         }
     }
 
+    /** Returns the subjects that have a schema, including soft-deleted ones. */
+    List<String> subjectsOf(SchemaId id) throws IOException {
+        Lookup lookup = new Lookup();
+        List<Integer> numbers = new ArrayList<>();
+        if (id.guid().isEmpty()) {
+            numbers.add(id.number());
+        } else {
+            for (JsonNode use : lookup.list(id.path() + "/ids", "schema " + id)) {
+                if (use.path("context").asText(".").equals(".")) { // other contexts number their schemas separately
+                    numbers.add(use.path("id").asInt());
+                }
+            }
+        }
+        List<String> subjects = new ArrayList<>();
+        for (int number : numbers) {
+            lookup.list(new SchemaId(number, Optional.empty()).path() + "/subjects?deleted=true", "schema " + id)
+                    .forEach(subject -> subjects.add(subject.asText()));
+        }
+        return subjects;
+    }
+
     /** The requests for one schema, which share a deadline and a size limit. */
     private final class Lookup {
         private final long deadlineNs = runtime.nowNs() + transport.timeout().toNanos();
@@ -95,13 +118,29 @@ public final class RegistryClient {
         }
 
         JsonNode get(String path, String what) throws IOException {
-            RegistryTransport.Reply reply;
+            return parse(request(path), what);
+        }
+
+        JsonNode list(String path, String what) throws IOException {
+            RegistryTransport.Reply reply = request(path);
+            if (reply.status() != HttpURLConnection.HTTP_OK) {
+                throw rejection(reply.status(), what);
+            }
+            sizeBytes += reply.body().length;
+            JsonNode list = reply.json();
+            if (sizeBytes > SchemaLimits.MAX_SCHEMA_BYTES || !list.isArray()) {
+                throw new SchemaException("the subjects of " + what
+                        + " are invalid or too many, so decoding requires DESCRIBE permission on all topics");
+            }
+            return list;
+        }
+
+        private RegistryTransport.Reply request(String path) throws IOException {
             try {
-                reply = transport.get(path, deadlineNs, SchemaLimits.MAX_SCHEMA_BYTES - sizeBytes);
+                return transport.get(path, deadlineNs, SchemaLimits.MAX_SCHEMA_BYTES - sizeBytes);
             } catch (IOException e) {
                 throw new UnreachableException(e.getMessage(), e);
             }
-            return parse(reply, what);
         }
 
         private JsonNode parse(RegistryTransport.Reply reply, String what) throws IOException {

@@ -1,6 +1,7 @@
 package io.braid.broker.schema;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,15 +10,36 @@ import java.util.Optional;
  * records with invalid ids never evict a schema. Not thread-safe.
  */
 final class SchemaCache {
+    private static final long STRING_BYTES = 48;
+
     /** A parsed schema. Registries never change the schema of an id, so it does not expire. */
     record Schema(ParsedSchema parsed, int sizeBytes) {}
+
+    /**
+     * The subjects of a schema. It can gain more, so a denial is final only until {@code denial.retryNs}.
+     *
+     * @param denial the error for a user who may read none of them
+     */
+    record Subjects(List<String> names, Failure denial) {
+        long sizeBytes() {
+            return names.stream()
+                    .mapToLong(name -> STRING_BYTES + name.length())
+                    .sum();
+        }
+    }
 
     /** A failed lookup, which is not repeated before {@code retryNs}. */
     record Failure(String reason, long retryNs) {}
 
     private final LinkedHashMap<SchemaId, Schema> schemas = new LinkedHashMap<>(16, 0.75f, true);
     private final LinkedHashMap<SchemaId, Failure> failures = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<SchemaId, Subjects> subjects = new LinkedHashMap<>(16, 0.75f, true);
     private long sizeBytes;
+    private long subjectBytes;
+
+    Optional<Subjects> subjects(SchemaId id) {
+        return Optional.ofNullable(subjects.get(id));
+    }
 
     Optional<Schema> schema(SchemaId id) {
         return Optional.ofNullable(schemas.get(id));
@@ -41,6 +63,14 @@ final class SchemaCache {
         failures.put(id, failure);
         if (failures.size() > SchemaLimits.MAX_CACHE_ENTRIES) {
             removeEldest(failures);
+        }
+    }
+
+    void add(SchemaId id, Subjects found) {
+        Subjects old = subjects.put(id, found);
+        subjectBytes += found.sizeBytes() - (old == null ? 0 : old.sizeBytes());
+        while (subjectBytes > SchemaLimits.MAX_CACHE_BYTES || subjects.size() > SchemaLimits.MAX_CACHE_ENTRIES) {
+            subjectBytes -= removeEldest(subjects).sizeBytes();
         }
     }
 

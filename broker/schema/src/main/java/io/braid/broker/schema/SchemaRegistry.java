@@ -3,6 +3,7 @@ package io.braid.broker.schema;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ import java.util.function.LongSupplier;
  * nothing to close. Thread-safe.
  */
 public final class SchemaRegistry implements SchemaDecoder {
+    static final String NOT_LOADED =
+            "the schema is not loaded yet, because the registry is slow or the records use many schemas; read the record again";
+
     private static final int THREADS = 2;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
     /** The time that a caller waits beyond the timeout, for loading a library and parsing. */
@@ -28,6 +32,7 @@ public final class SchemaRegistry implements SchemaDecoder {
     private final ThreadPoolExecutor threads;
     private final SchemaCache cache = new SchemaCache(); // guarded by this
     private final Map<SchemaId, CompletableFuture<Void>> lookups = new HashMap<>(); // guarded by this
+    private final Map<SchemaId, CompletableFuture<Void>> subjectLookups = new HashMap<>(); // guarded by this
     private volatile SchemaCache.Failure outage; // the last failure to reach the registry, or null
 
     public SchemaRegistry(NodeRuntime runtime, RegistryTransport transport) {
@@ -59,22 +64,41 @@ public final class SchemaRegistry implements SchemaDecoder {
      */
     @Override
     public synchronized CompletableFuture<Void> load(SchemaId id) {
-        CompletableFuture<Void> running = lookups.get(id);
+        return start(lookups, id, needsLoading(id), () -> lookUp(id));
+    }
+
+    /** Returns the known subjects of a schema, which may be outdated. */
+    synchronized Optional<SchemaCache.Subjects> subjects(SchemaId id) {
+        return cache.subjects(id);
+    }
+
+    synchronized boolean needsSubjects(SchemaId id) {
+        return cache.subjects(id).filter(known -> isCurrent(known.denial())).isEmpty();
+    }
+
+    /** Like {@link #load} for the subjects of a schema. */
+    synchronized CompletableFuture<Void> loadSubjects(SchemaId id) {
+        return start(subjectLookups, id, needsSubjects(id), () -> lookUpSubjects(id));
+    }
+
+    private CompletableFuture<Void> start(
+            Map<SchemaId, CompletableFuture<Void>> started, SchemaId id, boolean needed, Runnable lookup) {
+        CompletableFuture<Void> running = started.get(id);
         if (running != null) {
             return running;
         }
-        if (!needsLoading(id) || lookups.size() >= SchemaLimits.MAX_LOOKUPS) {
+        if (!needed || lookups.size() + subjectLookups.size() >= SchemaLimits.MAX_LOOKUPS) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> done = runtime.completeOnTimeout(
                 new CompletableFuture<Void>(), null, transport.timeout().toMillis() + PARSING_MS);
-        lookups.put(id, done);
+        started.put(id, done);
         threads.execute(() -> {
             try {
-                lookUp(id);
+                lookup.run();
             } finally {
                 synchronized (this) {
-                    lookups.remove(id);
+                    started.remove(id);
                 }
                 done.complete(null);
             }
@@ -92,15 +116,39 @@ public final class SchemaRegistry implements SchemaDecoder {
                 }
                 return;
             } catch (IOException e) {
-                failure = new SchemaCache.Failure(e.getMessage(), clockNs.getAsLong() + RETRY_NS);
-                if (e instanceof RegistryClient.UnreachableException) {
-                    outage = failure;
-                }
+                failure = onFailure(e);
             }
         }
         synchronized (this) {
             cache.add(id, failure);
         }
+    }
+
+    /** Keeps the known subjects if the lookup fails, so that one user's lookup cannot interrupt the other users. */
+    private void lookUpSubjects(SchemaId id) {
+        List<String> names = subjects(id).map(SchemaCache.Subjects::names).orElse(List.of());
+        SchemaCache.Failure denial = outage;
+        if (denial == null || !isCurrent(denial)) {
+            try {
+                names = client.subjectsOf(id);
+                denial = new SchemaCache.Failure(
+                        "schema " + id + " requires DESCRIBE permission on a topic that uses it",
+                        clockNs.getAsLong() + RETRY_NS);
+            } catch (IOException e) {
+                denial = onFailure(e);
+            }
+        }
+        synchronized (this) {
+            cache.add(id, new SchemaCache.Subjects(names, denial));
+        }
+    }
+
+    private SchemaCache.Failure onFailure(IOException cause) {
+        SchemaCache.Failure failure = new SchemaCache.Failure(cause.getMessage(), clockNs.getAsLong() + RETRY_NS);
+        if (cause instanceof RegistryClient.UnreachableException) {
+            outage = failure;
+        }
+        return failure;
     }
 
     /** Converts a key or value to JSON with its cached schema, or returns the reason why that is not possible. */
@@ -112,8 +160,7 @@ public final class SchemaRegistry implements SchemaDecoder {
             if (schema == null) {
                 String reason = cache.failure(data.schema())
                         .map(SchemaCache.Failure::reason)
-                        .orElse("the schema is not loaded yet, because the registry is slow or the records use many"
-                                + " schemas; read the record again");
+                        .orElse(NOT_LOADED);
                 return Decoded.failed(data.schema(), Optional.empty(), reason);
             }
         }

@@ -91,6 +91,31 @@ class SchemaRegistryTest {
                 .isEmpty();
     }
 
+    @Test
+    void restrictedUserDecodesOnceTheSchemaHasAReadableSubject() throws IOException {
+        SchemaId guid = new SchemaId(0, Optional.of(new UUID(1, 2)));
+        mock.respond(guid.path() + "/ids", 200, "[{\"context\":\".other\",\"id\":2},{\"context\":\".\",\"id\":1}]");
+        mock.respond("/schemas/ids/1/subjects", 200, "[\"theirs\"]");
+        AtomicLong revocations = new AtomicLong();
+        SchemaDecoder user = new RestrictedDecoder(
+                registry, subjects -> subjects.contains("mine") && revocations.get() == 0, revocations::get);
+        Encoded data = Encoded.of(ByteBuffer.wrap(encode(1, TEA)), null).orElseThrow();
+        user.load(data.schema()).join();
+        user.load(guid).join();
+        assertThat(registry.subjects(guid).orElseThrow().names()).containsExactly("theirs");
+        assertThat(user.decode(data).json()).isEmpty();
+        assertThat(user.needsLoading(data.schema())).isFalse();
+
+        mock.respond("/schemas/ids/1/subjects", 200, "[\"theirs\",\"mine\"]");
+        nowNs.addAndGet(TIMEOUT.toNanos());
+        assertThat(user.needsLoading(data.schema())).isTrue();
+        user.load(data.schema()).join();
+
+        assertThat(user.decode(data).json()).isPresent();
+        revocations.incrementAndGet();
+        assertThat(user.decode(data).json()).isEmpty();
+    }
+
     // ---- Avro
 
     @Test

@@ -6,6 +6,7 @@ import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.schema.RestrictedDecoder;
 import io.braid.broker.schema.SchemaDecoder;
 import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.schema.SchemaRegistry;
@@ -20,6 +21,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Selects the schemas that encode and decode records. Thread-safe.
@@ -74,6 +77,17 @@ public record RecordSchemas(Cluster cluster, Registry registry, Optional<SchemaR
 
     /** @param explicit whether the request has {@code decode=true} */
     SchemaDecoder decoder(Call call, boolean explicit) {
-        return external.isPresent() ? external.get() : new BuiltInDecoder(this, call, explicit);
+        if (external.isEmpty()) {
+            return new BuiltInDecoder(this, call, explicit);
+        }
+        if (cluster.authorizer()
+                .quietly()
+                .allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, "")) {
+            return external.get();
+        }
+        return new RestrictedDecoder(
+                external.get(),
+                subjects -> subjects.stream().anyMatch(access(call, cluster.image())::mayRead),
+                () -> cluster.image().version());
     }
 }

@@ -117,6 +117,7 @@ final class SubjectRoutes {
     static CompletableFuture<List<Integer>> delete(RegistryCall call, int number) {
         String subject = call.subject();
         boolean permanent = call.query().flag("permanent");
+        boolean forced = !permanent && call.query().flag("force");
         call.audit(
                 "DeleteSchema",
                 subject + " version " + call.path("version").orElse("all") + (permanent ? " permanently" : ""));
@@ -127,8 +128,12 @@ final class SubjectRoutes {
                 : call.registry().catchUp().thenApply(table -> Subjects.select(
                                 Subjects.existingVersions(table, subject, permanent), number)
                         .version());
-        return resolved.thenCompose(version ->
-                        call.registry().change(call.user(), new SchemaChange.Delete(subject, version, permanent)))
+        return resolved.thenCompose(version -> call.registry()
+                        .change(
+                                call.user(),
+                                forced
+                                        ? new SchemaChange.ForceDelete(subject, version)
+                                        : new SchemaChange.Delete(subject, version, permanent)))
                 .thenApply(result -> result.items().stream()
                         .map(item -> Integer.valueOf(item.name()))
                         .toList());

@@ -20,9 +20,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -151,6 +160,39 @@ class HttpSchemaTest {
         await("the view is decoded").untilAsserted(() -> assertThat(
                         read("shops", "").at("/records/0/decodedValue/content").toString())
                 .isEqualTo("[1]"));
+    }
+
+    @Test
+    void readerLearnsNothingOfAnotherTopicsSchema() throws Exception {
+        for (int id : new int[] {71, 72}) {
+            registry.register(id, "AVRO", MockRegistry.ORDER);
+            write("own", "null", binary(encode(id, TEA)));
+        }
+        registry.respond("/schemas/ids/71/subjects", 200, json("['bank-value','own-value']"));
+        registry.respond("/schemas/ids/72/subjects", 200, json("['bank-value']"));
+        try (Admin admin = Admin.create(Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + node.port(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=admin password=secret;"))) {
+            admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "own", PatternType.LITERAL),
+                            new AccessControlEntry("User:nobody", "*", AclOperation.READ, AclPermissionType.ALLOW))))
+                    .all()
+                    .get();
+        }
+
+        JsonNode page = http.get("/v1/topics/own/records", "authorization", basic("nobody"))
+                .json();
+
+        assertThat(page.at("/records/0/decodedValue/content/item").asText()).isEqualTo("tea");
+        assertThat(page.at("/records/1/decodedValue").toString())
+                .contains("requires DESCRIBE")
+                .doesNotContain("item", "bank");
     }
 
     @Test

@@ -175,6 +175,20 @@ class RegistryApiTest {
     }
 
     @Test
+    void forcedDeletionIgnoresAReferenceAndKeepsItUsable() throws Exception {
+        admin.register("pinned", named("Pinned"));
+        String pin = referrer("Pinned", "pinned", 1);
+        JsonNode id = admin.register("pin", pin).get("id");
+
+        assertThat(admin.ok("DELETE", "/subjects/pinned?force=true", "")).hasToString("[1]");
+
+        admin.fails(40401, "GET", "/subjects/pinned/versions/latest", "");
+        admin.get("/subjects/pinned/versions/1?deleted=true");
+        assertThat(admin.register("pin", pin).get("id")).isEqualTo(id);
+        admin.fails(42206, "DELETE", "/subjects/pinned?permanent=true&force=true", "");
+    }
+
+    @Test
     void importKeepsTheIdentityAndNeedsAClusterPermission() throws Exception {
         String guid = "01234567-89ab-cdef-0123-456789abcdef";
         String body = with(named("Old"), "'id': 7000, 'version': 3, 'guid': '" + guid + "'");
