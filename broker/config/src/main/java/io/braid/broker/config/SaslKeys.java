@@ -170,6 +170,14 @@ public final class SaslKeys {
             "Files of client properties whose logins links may use, such as Kerberos or a plugin. A link needs the same"
                     + " protocol and sasl.* settings as one file, and addresses from that file's bootstrap.servers.");
 
+    public static final ConfigKey<String> LINK_SECRET = key(
+            "mirror.secret.key",
+            ConfigType.secret(),
+            "",
+            "",
+            "A long random string with which brokers encrypt the credentials of mirror links. It must be the same on all"
+                    + " brokers. If it is empty, the metadata and restore points contain the credentials in plaintext.");
+
     private static final String CLIENT_ONLY =
             "These keys apply to the client side of SASL. Nodes authenticate each other with certificates.";
 

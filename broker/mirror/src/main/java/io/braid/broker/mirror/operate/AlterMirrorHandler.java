@@ -18,10 +18,12 @@ import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -99,7 +101,7 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
                 name,
                 metadata.runtime().randomUuid(),
                 properties.bootstrapServers().orElse(""),
-                properties.settings().orElse(SecretSettings.NONE),
+                properties.settings().orElse(SecretSettings.NONE)::reveal,
                 source -> new MirrorChange.CreateLink(
                         name,
                         source,
@@ -125,7 +127,9 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
                 link.name(),
                 link.id(),
                 servers,
-                properties.settings().orElse(old.settings()),
+                () -> properties.settings().isPresent()
+                        ? properties.settings().get().reveal()
+                        : logins.reveal(old),
                 source -> change.apply(Optional.of(source)));
     }
 
@@ -139,11 +143,11 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
             String name,
             Uuid linkId,
             String servers,
-            SecretSettings given,
+            Supplier<Map<String, String>> given,
             Function<MirrorSource, MirrorChange> change) {
         SourceSettings settings;
         try {
-            settings = SourceSettings.of(servers, given.reveal(), logins);
+            settings = SourceSettings.of(servers, given.get(), logins);
         } catch (IllegalArgumentException e) {
             return rejected(Errors.INVALID_CONFIG, e.getMessage());
         }
@@ -152,7 +156,9 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
                 : List.of(shortened(
                         "these client settings have no effect on a link: " + String.join(", ", settings.ignored())));
         CompletableFuture<String> probed = probe.clusterId(metadata.runtime(), name, settings);
-        SecretSettings accepted = SecretSettings.of(settings.accepted());
+        SecretSettings accepted = metadata.image().metadataVersion() >= MetadataVersion.ENCRYPTED_LINKS
+                ? logins.toStored(settings)
+                : SecretSettings.of(settings.accepted());
         return probed.thenCompose(clusterId -> submit(
                         linkId, change.apply(new MirrorSource(settings.toString(), accepted, clusterId)), warnings))
                 .exceptionallyCompose(failure -> probed.isCompletedExceptionally()

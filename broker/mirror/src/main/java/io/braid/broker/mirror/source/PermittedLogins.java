@@ -3,6 +3,7 @@ package io.braid.broker.mirror.source;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TextFile;
 import io.braid.image.MirrorSource;
+import io.braid.image.SecretSettings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetSocketAddress;
@@ -30,7 +31,17 @@ public interface PermittedLogins {
 
     /** Returns the settings of a stored link, or throws like {@link SourceSettings#of}. */
     default SourceSettings settingsOf(MirrorSource source) {
-        return SourceSettings.of(source.bootstrapServers(), source.settings().reveal(), this);
+        return SourceSettings.of(source.bootstrapServers(), reveal(source), this);
+    }
+
+    /** Returns the settings in the form that the metadata stores. */
+    default SecretSettings toStored(SourceSettings settings) {
+        return SecretSettings.of(settings.accepted());
+    }
+
+    /** Reverses {@link #toStored}, or throws an {@link IllegalArgumentException} that names the fix. */
+    default Map<String, String> reveal(MirrorSource source) {
+        return source.settings().reveal();
     }
 
     /**

@@ -2,12 +2,16 @@ package io.braid.broker.mirror.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.image.MirrorSource;
+import io.braid.image.SecretSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,5 +94,38 @@ class SourceSettingsTest {
                     .isThrownBy(() -> SourceSettings.of("127.0.0.1:2", changed, logins))
                     .withMessageContaining("mirror.login.files");
         });
+    }
+
+    @Test
+    void storedCredentialsNeedTheKeyAndTheOriginalAddress() {
+        SourceSettings settings = SourceSettings.of(
+                "127.0.0.1:1",
+                Map.of(
+                        "security.protocol",
+                        "SASL_SSL",
+                        "sasl.mechanism",
+                        "PLAIN",
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"u\" password=\"hunter2\";"),
+                PermittedLogins.NONE);
+        SecretSettings plain = withKey("").toStored(settings);
+        SecretSettings stored = withKey("key").toStored(settings);
+        MirrorSource source = new MirrorSource("127.0.0.1:1", stored, "c");
+
+        assertThat(plain.hasPlaintextSecret()).isTrue();
+        assertThat(stored.hasPlaintextSecret()).isFalse();
+        assertThat(stored.reveal().values()).noneMatch(value -> value.contains("hunter2"));
+        assertThat(stored.reveal().get("sasl.mechanism.encrypted"))
+                .isEqualTo("kvlNaPzMLDXwuEYJKI/SwBcpRpbcBuRElEpfdzPHDBYe");
+        assertThat(withKey("key").settingsOf(source)).isEqualTo(settings);
+        assertThat(withKey("key").settingsOf(new MirrorSource("127.0.0.1:1", plain, "c")))
+                .isEqualTo(settings);
+        assertThatThrownBy(() -> withKey("").settingsOf(source)).hasMessageContaining("mirror.secret.key");
+        assertThatThrownBy(() -> withKey("key").settingsOf(new MirrorSource("127.0.0.1:2", stored, "c")))
+                .hasMessageContaining("cannot decrypt");
+    }
+
+    private static PermittedLogins withKey(String secret) {
+        return new EncryptedLogins(PermittedLogins.NONE, secret, new Random(1));
     }
 }
