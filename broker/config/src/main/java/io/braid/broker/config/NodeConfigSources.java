@@ -197,11 +197,18 @@ public final class NodeConfigSources {
             // Outside the image, an address that is derived from Kafka's settings must not open without their security.
             boolean derived = node.get(TlsKeys.FROM_LISTENERS) && fallbacks.isEmpty();
             for (ConfigProblem unmet : PeerSecurity.unmet(node)) {
-                if ((derived && !unmet.key().equals(KafkaKeys.CONTROLLER_LISTENER_NAMES.name()))
-                        || (!early && variables.getOrDefault(unmet.key(), "").startsWith(KafkaVariables.PREFIX))) {
+                boolean neverAccepted = (derived && !unmet.key().equals(KafkaKeys.CONTROLLER_LISTENER_NAMES.name()))
+                        || (!early && variables.getOrDefault(unmet.key(), "").startsWith(KafkaVariables.PREFIX));
+                if (neverAccepted) {
                     found.add(unmet);
+                } else if (!early && !node.get(TlsKeys.ALLOW_PLAINTEXT) && !PeerSecurity.keepsPlaintext(node, config)) {
+                    found.add(new ConfigProblem(
+                            unmet.key(),
+                            unmet.value(),
+                            unmet.reason() + "; to join a cluster that uses plaintext, set " + TlsKeys.ALLOW_PLAINTEXT
+                                    + "=true"));
                 } else {
-                    // Earlier releases accept such a configuration, so it must keep working.
+                    // Earlier releases accept such a configuration, so their clusters must keep working.
                     warnings.add("event=peer_listener_open reason=\"" + unmet.message() + "\"");
                 }
             }

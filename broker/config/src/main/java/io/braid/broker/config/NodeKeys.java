@@ -545,7 +545,8 @@ public final class NodeKeys {
             .section(
                     "Logins of links",
                     "See [Kerberos and login plugins](../guides/migrate.md#kerberos-and-login-plugins).",
-                    SaslKeys.LINK_LOGINS)
+                    SaslKeys.LINK_LOGINS,
+                    SaslKeys.LINK_SECRET)
             .section(
                     "Delegation tokens",
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
@@ -556,7 +557,8 @@ public final class NodeKeys {
                     TlsKeys.KEY,
                     TlsKeys.CERTIFICATE,
                     TlsKeys.AUTHORITY,
-                    TlsKeys.FROM_LISTENERS)
+                    TlsKeys.FROM_LISTENERS,
+                    TlsKeys.ALLOW_PLAINTEXT)
             .section(
                     "Kafka's listeners between nodes",
                     "Nodes connect to each other on dedicated listeners, whose addresses and security they"

@@ -12,7 +12,7 @@ import org.apache.kafka.common.config.types.Password;
  * the files of {@code cluster.tls.*} or with the settings of a {@link PeerListener}. They are also safe on the loopback
  * interface. Stateless.
  */
-final class PeerSecurity {
+public final class PeerSecurity {
     private PeerSecurity() {}
 
     /** Returns the name of the listener that Kafka's brokers would use to reach each other. */
@@ -63,26 +63,74 @@ final class PeerSecurity {
     static List<ConfigProblem> unmet(RawSettings node) {
         List<ConfigProblem> problems = new ArrayList<>();
         if (!node.get(TlsKeys.KEY).isEmpty()) {
+            node.controllerListenerName()
+                    .filter(name -> node.isSecured(name) && isRaftOpen(node))
+                    .ifPresent(
+                            name -> problems.add(
+                                    new ConfigProblem(
+                                            NodeKeys.RAFT_LISTENER.name(),
+                                            node.get(NodeKeys.RAFT_LISTENER).toString(),
+                                            "has no TLS, although the listener " + name
+                                                    + " is secured; set raft.tls.key.file, raft.tls.certificate.file and raft.tls.authority.file")));
             return problems;
         }
-        List<Role> roles = node.get(NodeKeys.PROCESS_ROLES);
-        if (roles.contains(Role.BROKER)
-                && !node.get(NodeKeys.INTER_BROKER_LISTENER).isLoopback()) {
+
+        if (isBrokerRemote(node)) {
             for (ConfigKey<?> key : List.of(KafkaKeys.INTER_BROKER_SECURITY, KafkaKeys.INTER_BROKER_LISTENER_NAME)) {
                 require(node, key, SaslKeys.INTER_BROKER_MECHANISM, NodeKeys.INTER_BROKER_LISTENER.name())
                         .ifPresent(problems::add);
             }
         }
-        boolean controller = roles.contains(Role.CONTROLLER);
-        Stream<HostPort> addresses = controller
-                ? Stream.of(node.get(NodeKeys.CONTROLLER_LISTENER))
-                : RaftPorts.controllers(node).stream().map(voter -> new HostPort(voter.host(), voter.controllerPort()));
-        if (!addresses.allMatch(HostPort::isLoopback)) {
-            String subject = controller ? NodeKeys.CONTROLLER_LISTENER.name() : "the connection to the controllers";
+        if (areControllersRemote(node)) {
+            String subject =
+                    isController(node) ? NodeKeys.CONTROLLER_LISTENER.name() : "the connection to the controllers";
             require(node, KafkaKeys.CONTROLLER_LISTENER_NAMES, SaslKeys.CONTROLLER_MECHANISM, subject)
                     .ifPresent(problems::add);
         }
         return problems;
+    }
+
+    /**
+     * Returns whether a secured node uses plaintext between machines, which the operator has not accepted. A Kafka
+     * configuration accepts it by naming a PLAINTEXT listener.
+     */
+    public static boolean hasGap(ConfigValues values) {
+        RawSettings node = new RawSettings(values.given());
+        boolean hasKey = !node.get(TlsKeys.KEY).isEmpty();
+        boolean open = isRaftOpen(node)
+                || (!hasKey && ((isBrokerRemote(node) && !protectsBrokers(node)) || areControllersRemote(node)));
+        boolean secured = hasKey || (!node.isForKafka() && !node.restrictions().isEmpty());
+        return !node.get(TlsKeys.ALLOW_PLAINTEXT)
+                && ((secured && open) || !unmet(node).isEmpty());
+    }
+
+    /** Returns whether the node has run before, or is set up to join a cluster that an earlier release left in plaintext. */
+    static boolean keepsPlaintext(RawSettings node, NodeConfig config) {
+        return (node.has(TlsKeys.FROM_LISTENERS) && !node.get(TlsKeys.FROM_LISTENERS)) || Fallbacks.holdsData(config);
+    }
+
+    private static boolean isController(RawSettings node) {
+        return node.get(NodeKeys.PROCESS_ROLES).contains(Role.CONTROLLER);
+    }
+
+    private static boolean isBrokerRemote(RawSettings node) {
+        return node.get(NodeKeys.PROCESS_ROLES).contains(Role.BROKER)
+                && !node.get(NodeKeys.INTER_BROKER_LISTENER).isLoopback();
+    }
+
+    private static boolean areControllersRemote(RawSettings node) {
+        Stream<HostPort> addresses = isController(node)
+                ? Stream.of(node.get(NodeKeys.CONTROLLER_LISTENER))
+                : RaftPorts.controllers(node).stream().map(voter -> new HostPort(voter.host(), voter.controllerPort()));
+        return !addresses.allMatch(HostPort::isLoopback);
+    }
+
+    /** Ignores the security that Raft can derive from Kafka's controller listener. */
+    private static boolean isRaftOpen(RawSettings node) {
+        return isController(node)
+                && !RaftPorts.controllers(node).isEmpty() // a standalone node opens no Raft port
+                && node.get(QuorumKeys.RAFT_TLS_KEY).isEmpty()
+                && !node.get(NodeKeys.RAFT_LISTENER).isLoopback();
     }
 
     private static Optional<ConfigProblem> require(

@@ -44,6 +44,14 @@ public final class TlsKeys {
                     + " is set, unless cluster.tls.key.file, controller.listener, raft.listener, inter.broker.listener or"
                     + " advertised.inter.broker.listener is set, or release 0.2.0 or earlier created the node's data. Use the same value on all nodes.");
 
+    public static final ConfigKey<Boolean> ALLOW_PLAINTEXT = key(
+            "cluster.allow.plaintext",
+            ConfigType.bool(),
+            "false",
+            "",
+            "Whether a secured node may use plaintext between nodes without a health warning. Set it only if no client can reach"
+                    + " controller.listener, raft.listener and inter.broker.listener, because they grant full access.");
+
     private TlsKeys() {}
 
     static List<ConfigKey<String>> all() {

@@ -113,8 +113,8 @@ class NodeConfigSourcesTest {
         "true, BRAID_CLUSTER_TLS_FROM_LISTENERS=true, true, ''",
         "true, BRAID_SECURITY_INTER_BROKER_PROTOCOL=SSL, true, ''",
         "true, BRAID_CLUSTER_TLS_FROM_LISTENERS=false, false, peer_listener_open peer_listener_open",
-        "false, BRAID_ADVERTISED_INTER_BROKER_LISTENER=a:9095, false, peer_listener_open peer_listener_open",
-        "false, BRAID_RAFT_LISTENER=a:9094 BRAID_PROCESS_ROLES=broker BRAID_NODE_ID=3, false, peer_listener_open peer_listener_open"
+        "false, BRAID_CLUSTER_ALLOW_PLAINTEXT=true BRAID_ADVERTISED_INTER_BROKER_LISTENER=a:9095, false, peer_listener_open peer_listener_open",
+        "false, BRAID_CLUSTER_TLS_FROM_LISTENERS=false BRAID_RAFT_LISTENER=a:9094 BRAID_PROCESS_ROLES=broker BRAID_NODE_ID=3, false, peer_listener_open peer_listener_open"
     })
     void configurationOfAnEarlyReleaseKeepsPlaintextBetweenNodesWithAWarning(
             boolean earlyData, String variables, boolean secured, String events) throws Exception {
@@ -132,6 +132,34 @@ class NodeConfigSourcesTest {
         assertThat(PeerListener.ofControllers(values).isPresent()).isEqualTo(secured);
         assertThat(String.join(" ", sources.warnings()).replaceAll("event=(\\w+) reason=\"[^\"]*\"( see=\\S+)?", "$1"))
                 .isEqualTo(events);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "advertised.inter.broker.listener=a:9095, cluster.tls.from.listeners=true",
+        "cluster.tls.key.file=k cluster.tls.certificate.file=c cluster.tls.authority.file=a, raft.tls.key.file"
+    })
+    void onlyAnExistingNodeStartsWithLessSecurityThanKafkasListeners(String settings, String fix) throws Exception {
+        String file = "listeners=SSL://a:9092 inter.broker.listener.name=SSL controller.listener.names=CONTROLLER"
+                + " listener.security.protocol.map=CONTROLLER:SSL controller.quorum.voters=1@a:9093,2@b:9093 "
+                + settings;
+        assertThatThrownBy(() -> inImage(file, "").parse())
+                .hasMessageContainingAll(fix, "cluster.allow.plaintext=true");
+
+        Files.createFile(directory.resolve("meta.properties"));
+
+        assertThat(PeerSecurity.hasGap(inImage(file, "").parse().values())).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "listeners=SASL_SSL://a:9092 inter.broker.listener=a:9095, true",
+        "listeners=SASL_SSL://a:9092 inter.broker.listener=a:9095 cluster.allow.plaintext=true, false",
+        "listeners=SASL_SSL://a:9092, false",
+        "listeners=PLAINTEXT://a:9092 inter.broker.listener=a:9095, false"
+    })
+    void plaintextBetweenSecuredNodesIsAGapUnlessAccepted(String file, boolean gap) throws Exception {
+        assertThat(PeerSecurity.hasGap(inImage(file, "").parse().values())).isEqualTo(gap);
     }
 
     @Test
