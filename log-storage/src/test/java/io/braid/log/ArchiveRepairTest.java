@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -177,6 +178,70 @@ class ArchiveRepairTest {
         shard.store.inject(Fault.NONE);
         follower.log().archive().checkNow(true);
         assertIntact();
+    }
+
+    /** Removes the leader, whose successor has only the indexes. The result is set once the leader's log may be deleted. */
+    private AtomicBoolean removeLeader() throws IOException {
+        ArchivedShard.Replica removed = shard.leader;
+        follower.replace();
+        shard.elect(follower);
+        shard.replicas.remove(removed);
+        shard.removed.add(removed);
+        shard.policy = ArchivedShard.POLICY;
+        AtomicBoolean verified = new AtomicBoolean();
+        removed.log().archive().onRemoved(() -> verified.set(true));
+        return verified;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"missing, false", "start, false", "missing, true", "start, true"})
+    void removedReplicaStaysUntilItHasRepairedTheStore(String how, boolean keptBlocks) throws IOException {
+        archive(TIERED, 15);
+        if (keptBlocks) {
+            shard.policy = ArchivedShard.POLICY;
+            shard.settle();
+            shard.policy = KEEP_ALL;
+            shard.settle();
+        }
+        AtomicBoolean verified = removeLeader();
+        damage(keys(".segment").get(0), how);
+        shard.store.inject((operation, key) -> operation == StoreOperation.PUT ? Fault.DENIED : Fault.NONE);
+
+        shard.settle();
+        assertThat(verified).isFalse();
+        assertThat(shard.removed.get(0).status().failure()).isNotNull();
+
+        shard.store.inject(Fault.NONE);
+        assertIntact();
+        assertThat(verified).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outdatedRemovedReplicaVerifiesTheObjectsThatReplacedItsOwn(boolean lost) throws IOException {
+        records.write(TIERED, "k", 10);
+        shard.settle();
+        List<String> replaced = keys(".segment");
+        AtomicBoolean verified = removeLeader();
+        ArchivedShard.Replica stopped = shard.removed.remove(0);
+        for (int i = 0; i < 7; i++) {
+            records.write(TIERED, "k", 10);
+            shard.settle();
+        }
+        shard.settle();
+        shard.removed.add(stopped);
+        if (lost) {
+            damage(keys(".segment").get(0), "missing");
+            shard.settle();
+            assertThat(verified).isFalse();
+            assertThat(stopped.status().failure()).contains("may have the last copy");
+            records.deleteTopic(TIERED);
+        }
+
+        shard.settle();
+
+        assertThat(verified).isTrue();
+        assertThat(keys(".segment")).doesNotContainAnyElementsOf(replaced);
     }
 
     @Test

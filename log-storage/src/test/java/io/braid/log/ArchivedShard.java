@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** The real logs of one shard's replicas and their store, driven by one thread. */
@@ -82,6 +83,9 @@ final class ArchivedShard implements AutoCloseable {
     final MemoryStore store = new MemoryStore();
     final MeteredStore metered = new MeteredStore(NodeRuntime.SYSTEM, store);
     final List<Replica> replicas = new ArrayList<>();
+    /** The former replicas, which run but receive no entries. */
+    final List<Replica> removed = new ArrayList<>();
+
     RetentionPolicy policy = POLICY;
     Replica leader;
     int epoch;
@@ -105,6 +109,10 @@ final class ArchivedShard implements AutoCloseable {
             replicas.add(new Replica(i, compress));
         }
         leader = replicas.get(0);
+    }
+
+    private List<Replica> running() {
+        return Stream.concat(replicas.stream(), removed.stream()).toList();
     }
 
     private Path newDirectory() {
@@ -162,7 +170,7 @@ final class ArchivedShard implements AutoCloseable {
             assertThat(round).as("rounds of background work").isLessThan(2000);
             idle = commitLsn == leader.log().nextLsn() ? idle + 1 : 0;
             commit();
-            for (Replica replica : replicas) {
+            for (Replica replica : running()) {
                 idle = replica.step() ? 0 : idle;
             }
         }
@@ -177,7 +185,7 @@ final class ArchivedShard implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Replica replica : replicas) {
+        for (Replica replica : running()) {
             replica.close();
         }
     }

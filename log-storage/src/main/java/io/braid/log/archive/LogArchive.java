@@ -49,6 +49,9 @@ public final class LogArchive {
     /** Null unless this replica leads. */
     private Leadership leadership;
 
+    /** Null unless the shard has moved away, in which case this is the only job. */
+    private RemovalCheck removal;
+
     private boolean working;
     private volatile Runnable result;
     private long polledMs;
@@ -135,7 +138,7 @@ public final class LogArchive {
                 && leadership.compacted().ownRunsAreArchived()) {
             leadership.run().release(replica.catalog());
         }
-        for (ArchiveJob job : jobs) {
+        for (ArchiveJob job : removal == null ? jobs : List.of(removal)) {
             Semaphore permits = remote.permits(job.uploads());
             if (job.isReady(nowMs) && permits.tryAcquire()) {
                 if (leadership == null
@@ -150,8 +153,9 @@ public final class LogArchive {
     }
 
     private Runnable start(ArchiveJob job, Semaphore permits, long nowMs) {
-        jobs.remove(job);
-        jobs.add(job);
+        if (jobs.remove(job)) {
+            jobs.add(job);
+        }
         ArchiveJob.Task task = taskOf(job, nowMs);
         BooleanSupplier canceled = leadership != null && leadership.jobs().contains(job)
                 ? leadership.publisher()::hasEnded
@@ -222,6 +226,35 @@ public final class LogArchive {
                     .forEach(entry -> replica.context.objects().suspects().add(entry.name()));
         }
         checks.request();
+        if (removal != null) {
+            removal.request();
+        }
+    }
+
+    /** Returns whether the broker may archive its logs. Any thread. */
+    public boolean hasStore() {
+        return remote.allowsArchives();
+    }
+
+    /**
+     * Stops all other work, because the replica has left its shard.
+     *
+     * @param onVerified runs on the shard thread once the store has intact copies of the replica's archived records
+     */
+    public void onRemoved(Runnable onVerified) {
+        if (log.marks().catalog().isEmpty()) {
+            onVerified.run();
+        } else {
+            removal = new RemovalCheck(replica, onVerified);
+        }
+    }
+
+    /** Resumes the work of a removed replica that has joined its shard again. */
+    public void onAssigned() {
+        if (removal != null) {
+            removal = null;
+            checks.request();
+        }
     }
 
     /** Repeats failed jobs without waiting for their backoff. */
@@ -231,7 +264,7 @@ public final class LogArchive {
 
     /** Returns whether a requested check or a repair is in progress. */
     public boolean isChecking() {
-        return checks.isPending()
+        return (removal == null && checks.isPending())
                 || (leadership != null && leadership.publisher().isCreating());
     }
 
@@ -332,6 +365,9 @@ public final class LogArchive {
     }
 
     private String failure() {
+        if (removal != null) {
+            return removal.problem();
+        }
         return jobs.stream()
                 .map(ArchiveJob::failure)
                 .filter(Objects::nonNull)

@@ -4,8 +4,10 @@ import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -27,6 +29,7 @@ final class ShardListing {
     /** The catalog of an {@linkplain ShardKeys#offer offer} by the damaged segment. */
     final Map<ObjectName, ObjectName> offers = new HashMap<>();
 
+    private final Map<ObjectName, Long> catalogTimesMs = new HashMap<>();
     private int discardedBelowEpoch;
 
     /** Lists the store. Blocks. */
@@ -46,6 +49,7 @@ final class ShardListing {
             segments.put(name, object.size());
         } else if (key.equals(keys.catalog(name))) {
             catalogs.add(name);
+            catalogTimesMs.put(name, object.modifiedMs());
         } else if (key.equals(keys.damaged(name))) {
             reported.add(name);
         } else if (key.equals(keys.discarded(name))) {
@@ -55,6 +59,19 @@ final class ShardListing {
                     .filter(catalog -> key.equals(keys.offer(name, catalog)))
                     .ifPresent(catalog -> offers.put(name, catalog));
         }
+    }
+
+    /** Returns the last catalog of the latest leader, or several if the store's clock cannot order them. Ignores offers. */
+    List<ObjectName> newestCatalogs() {
+        Comparator<ObjectName> byAge =
+                Comparator.comparingInt(ObjectName::epoch).thenComparingLong(catalogTimesMs::get);
+        List<ObjectName> all = catalogs.stream()
+                .filter(name -> !offers.containsValue(name))
+                .sorted(byAge.reversed())
+                .toList();
+        return all.stream()
+                .takeWhile(name -> byAge.compare(name, all.get(0)) == 0)
+                .toList();
     }
 
     /** See {@link ShardKeys#discarded}. */

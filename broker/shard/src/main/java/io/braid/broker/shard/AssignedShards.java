@@ -13,6 +13,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
@@ -45,6 +47,11 @@ final class AssignedShards {
 
     /** The suspended shards that could not read the object store, and whose retries have not started. */
     private final Queue<Integer> deferred = new ConcurrentLinkedQueue<>();
+
+    /** The logs of shards that have moved away, until their archives are verified. Changed only under {@link #opening}. */
+    private final Map<Integer, Removal> removals = new ConcurrentHashMap<>();
+
+    private record Removal(ShardImage shard, ShardHost host, AtomicBoolean due) {}
 
     /** An image that is at least as new as {@link #assignments}, or null before the first. */
     private volatile ClusterImage latest;
@@ -83,7 +90,10 @@ final class AssignedShards {
         latest = image;
         for (ShardImage shard : image.shards()) {
             boolean mine = isMine(shard);
-            if (mine || assignments.containsKey(shard.id())) {
+            if (!mine && removals.containsKey(shard.id())) {
+                continue;
+            }
+            if (mine || assignments.containsKey(shard.id()) || mayHoldLastCopies(shards.find(shard.id()))) {
                 ShardAssignment now = ShardAssignment.of(image, shard);
                 ShardAssignment before = assignments.put(shard.id(), now);
                 if (before == null || !before.sameAs(now)) {
@@ -99,6 +109,10 @@ final class AssignedShards {
                 .distinct()
                 .toList()
                 .forEach(id -> remove(image, id));
+    }
+
+    private static boolean mayHoldLastCopies(ShardHost host) {
+        return host != null && host.log().archive().hasStore();
     }
 
     private boolean isMine(ShardImage shard) {
@@ -136,12 +150,43 @@ final class AssignedShards {
             if (suspended.contains(id)) {
                 return; // The rebuild calls dropIfMoved.
             }
-            deleteLog(shard);
+            release(shard);
         }
+    }
+
+    /** Deletes a log now, or once the store is known to have its archived records. The other replicas have the rest. */
+    private void release(ShardImage shard) {
+        ShardHost host = shards.find(shard.id());
+        if (shard.replicas().isEmpty() || !mayHoldLastCopies(host)) {
+            deleteLog(shard);
+            return;
+        }
+        Removal removal = new Removal(shard, host, new AtomicBoolean());
+        removals.put(shard.id(), removal);
+        host.submit(nowMs -> host.log().archive().onRemoved(() -> removal.due().set(true)));
+    }
+
+    /** Deletes the released logs whose archives are verified. A failed log can repair nothing, so it is deleted too. */
+    void deleteReleased(Executor background) {
+        removals.forEach((id, removal) -> {
+            if (removal.due().getAndSet(false)) {
+                background.execute(() -> {
+                    synchronized (opening) {
+                        if (removals.remove(id, removal)) {
+                            deleteLog(removal.shard());
+                        }
+                    }
+                });
+            } else {
+                shards.submit(id, (host, nowMs) -> removal.due()
+                        .compareAndSet(false, removal.host().offline()));
+            }
+        });
     }
 
     private void deleteLog(ShardImage shard) {
         int id = shard.id();
+        removals.remove(id);
         try {
             shards.retire(id);
             directories.drop(id);
@@ -166,6 +211,7 @@ final class AssignedShards {
                     following.onAssignment(before, now);
                     return;
                 }
+                removals.remove(id);
                 host = openOrDefer(id);
             }
         } catch (StoreException e) {
@@ -197,6 +243,7 @@ final class AssignedShards {
 
     /** Runs on the shard thread. */
     private void assignHost(ShardHost host, ShardAssignment now, long nowMs) {
+        host.log().archive().onAssigned();
         host.assign(now, nowMs);
         if (host.leaderEpoch() == now.leaderEpoch()) {
             leading.put(host.shardId(), now.leaderEpoch());
@@ -213,6 +260,7 @@ final class AssignedShards {
                 return false;
             }
             leading.remove(host.shardId());
+            removals.remove(host.shardId());
             return true;
         }
     }

@@ -43,7 +43,7 @@ final class ShardRebuilds implements AutoCloseable {
         this.counters = counters;
     }
 
-    /** Starts the rebuilds that are due. Called about once per second. */
+    /** Starts the rebuilds and the deletions of logs that are due. Called about once per second. */
     synchronized void poll() {
         if (threads.isShutdown()) {
             return;
@@ -61,6 +61,7 @@ final class ShardRebuilds implements AutoCloseable {
                 threads.execute(() -> rebuild(host.shardId(), Optional.of(host)));
             }
         }
+        assigned.deleteReleased(threads);
         assigned.takeDeferred(shardId -> threads.execute(() -> rebuild(shardId, Optional.empty())));
     }
 

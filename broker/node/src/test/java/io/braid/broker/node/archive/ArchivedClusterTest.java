@@ -15,6 +15,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
+import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import java.io.File;
 import java.nio.file.Files;
@@ -188,6 +189,63 @@ class ArchivedClusterTest {
                             && partition.replicas().get(0).id() == target);
 
             assertThat(read(cluster.node(target), TOPIC)).containsExactly(0);
+        }
+    }
+
+    @Test
+    void removedFollowerRepairsTheStoreBeforeItsLogIsDeleted(@TempDir Path directory) throws Exception {
+        Path store = directory.resolve("store");
+        String[] settings = TieredTopics.settings(
+                store, "auto.leader.rebalance.enable=false", "remote.storage.check.bytes.per.second=1");
+        try (var cluster = TestCluster.inThisJvm(directory, 3, settings)) {
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(TOPIC, 1, (short) 2)))
+                    .all()
+                    .get();
+            cluster.awaitInSync(TOPIC, 2);
+            int leader = cluster.leader(TOPIC);
+            TestMoves moves = new TestMoves(cluster.node(leader));
+            ShardImage shard = moves.image()
+                    .shard(moves.relocation(TOPIC, 0).home().shardId())
+                    .orElseThrow();
+            int removed = shard.replicas().get(0) + shard.replicas().get(1) - leader;
+            try (var producer = cluster.node(leader).producer()) {
+                write(producer, TOPIC, 0, 1, BYTES);
+            }
+            Waits.await("the follower has applied the upload").until(() -> NodeInternals.inspect(
+                            cluster.node(removed).node(),
+                            shard.id(),
+                            log -> log.archive().status().objects() > 0)
+                    .orElse(false));
+            cluster.take(removed).close();
+            cluster.awaitInSync(TOPIC, 1);
+            NodeInternals.submit(
+                    cluster.node(leader).node(),
+                    new Command.MoveShards(
+                            List.of(new Command.ShardMove(shard.id(), List.of(leader, 6 - leader - removed)))));
+            cluster.awaitInSync(TOPIC, 2);
+            RawShareMember.configure(
+                    cluster.admin(), ConfigResource.Type.TOPIC, TOPIC, "remote.storage.enable", "true");
+            RawShareMember.configure(cluster.admin(), ConfigResource.Type.TOPIC, TOPIC, "local.retention.ms", "1");
+            for (int id : List.of(leader, 6 - leader - removed)) {
+                Waits.await("broker " + id + " has only the index").until(() -> NodeInternals.inspect(
+                                cluster.node(id).node(),
+                                shard.id(),
+                                log -> log.archive().status().frontierLsn() > 0
+                                        && log.archive().localBytes() < BYTES)
+                        .orElse(false));
+            }
+            assertThat(TieredTopics.files(store.toFile())
+                            .filter(file -> file.getName().endsWith(".segment")))
+                    .isNotEmpty()
+                    .allMatch(File::delete);
+
+            cluster.start(removed);
+
+            Waits.await("the log is deleted")
+                    .until(() -> !Files.exists(cluster.data(removed).resolve("shards/" + shard.id())));
+            assertThat(TieredTopics.bytes(store)).isGreaterThan(BYTES);
+            assertThat(read(cluster.node(leader), TOPIC)).containsExactly(0);
         }
     }
 
