@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -126,9 +127,8 @@ class LogSalvageTest {
         records.checkAll();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void lostCompactedObjectExposesNoAbortedRecord(boolean losesMarker) throws IOException {
+    /** Leaves the aborted record in object 0, its marker in object 1, and the compacted records in object 4. */
+    private PartitionKey compactAbortedTransaction() throws IOException {
         PartitionKey compacted = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
         // These larger records keep the original objects from being rewritten after the compaction.
         PartitionKey tiered = new PartitionKey(ArchivedShard.TIERED, 1, 0);
@@ -147,6 +147,13 @@ class LogSalvageTest {
         records.write(compacted, "dirty", 10); // causes a checkpoint that no longer lists the abort
         shard.settle();
         assertThat(catalog().inLogOrder()).hasSize(4);
+        return compacted;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostCompactedObjectExposesNoAbortedRecord(boolean losesMarker) throws IOException {
+        PartitionKey compacted = compactAbortedTransaction();
         damage(catalog().entries().get(4), -1);
         if (losesMarker) {
             damage(catalog().entries().get(1), -1);
@@ -156,6 +163,82 @@ class LogSalvageTest {
 
         records.checkAll();
         assertThat(lost).isEqualTo(losesMarker ? 2 : 1);
+        records.write(compacted, "later", 10);
+        shard.settle();
+        shard.leader.compact();
+        shard.settle(ArchivedShard.ERASE_AFTER_MS);
+        assertThat(shard.leader.status().failure()).isNull();
+        records.checkAll();
+    }
+
+    @Test
+    void topicThatIsNoLongerCompactedLosesOnlyTheTransactionWithoutAMarker() throws IOException {
+        compactAbortedTransaction();
+        damage(catalog().entries().get(4), -1);
+        damage(catalog().entries().get(1), -1);
+
+        List<MissingRange> missing = salvage(topicId -> false);
+
+        assertThat(missing)
+                .anyMatch(range -> isCompacted(range.topicId()) && range.firstOffset() <= 1 && range.lastOffset() >= 1);
+        missing.stream().filter(range -> !isCompacted(range.topicId())).forEach(records::forget);
+        records.checkAll();
+    }
+
+    @Test
+    void logWithoutASnapshotOmitsATransactionWhoseMarkerWasCompacted() throws IOException {
+        PartitionKey compacted = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
+        records.write(compacted, "before", 10);
+        long producerId = records.writeUncommitted(compacted, "aborted");
+        records.write(new PartitionKey(ArchivedShard.TIERED, 1, 0), "k", 20_000);
+        shard.settle();
+        records.abort(compacted, producerId);
+        shard.settle();
+        shard.leader.compact();
+        shard.settle();
+        records.write(compacted, "dirty", 10);
+        shard.settle();
+        catalog().entries().stream()
+                .filter(CatalogEntry::isCompacted)
+                .forEach(entry -> damaged.put(entry.name(), new DamagedObject(shard.store, KEYS, entry.object())));
+
+        ArchivedShard.Replica restored = shard.new Replica(0, false);
+        shard.removed.add(restored);
+        restored.log().close();
+        restored.files.directory.drop(0);
+        try (LogSalvage salvage = new LogSalvage(
+                NodeRuntime.SYSTEM,
+                LogDirectory.SYSTEM_DRIVER,
+                root.resolve("salvage"),
+                shard.store,
+                KEYS.clusterId(),
+                0)) {
+            salvage.apply(salvage.fromArchive(catalog(), damaged.keySet()).state(), restored.files.directory);
+        }
+        restored.files.log = restored.files.directory.open(0);
+
+        records.check(restored);
+    }
+
+    @Test
+    void partitionThatLostItsLastRecordsKeepsTheOthersAndEndsWithABatch() throws IOException {
+        PartitionKey compacted = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
+        records.write(compacted, "kept", 10);
+        records.write(new PartitionKey(ArchivedShard.TIERED, 1, 0), "k", 20_000);
+        shard.settle();
+        records.write(compacted, "lost", 10);
+        shard.settle();
+        shard.leader.compact();
+        shard.settle();
+        assertThat(catalog().inLogOrder()).hasSize(1);
+        damage(catalog().entries().get(1), -1);
+
+        MissingRange missing = salvage().get(0);
+
+        records.forget(new MissingRange(missing.topicId(), 0, 1, missing.lastOffset()));
+        assertThat(RemoteWaits.during(() -> false, () -> records.check(shard.leader, compacted)))
+                .containsExactly(0L, 1L);
+        records.checkAll();
         records.write(compacted, "later", 10);
         shard.settle();
         shard.leader.compact();
@@ -232,6 +315,10 @@ class LogSalvageTest {
     }
 
     private List<MissingRange> salvage() throws IOException {
+        return salvage(LogSalvageTest::isCompacted);
+    }
+
+    private List<MissingRange> salvage(Predicate<Uuid> compacted) throws IOException {
         shard.leader.replace();
         shard.commit();
         try (LogSalvage salvage = new LogSalvage(
@@ -247,7 +334,7 @@ class LogSalvageTest {
                 install.finish();
             }
             shard.store.delete(damaged.keySet().stream().map(KEYS::segment).toList());
-            LogSalvage.Result result = salvage.replace(damaged, LogSalvageTest::isCompacted);
+            LogSalvage.Result result = salvage.replace(damaged, compacted);
             result.state().catalog().save(shard.store, KEYS);
             shard.leader.files.close();
             salvage.apply(result.state(), shard.leader.files.directory);

@@ -8,9 +8,13 @@ import io.braid.protocol.records.EndOfTransaction;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Finds aborted records that the loss of a compacted object has exposed in older segments. The log stopped listing their
@@ -22,23 +26,30 @@ final class ExposedAborts {
     private final PartitionState state;
     private final boolean compacted;
 
-    /** The last offset of each producer's unlisted transaction, until the scan reaches its marker. */
-    private final Map<Long, Long> undecided = new HashMap<>();
+    /** The last offsets of the batches of each producer's unlisted transaction, until the scan reaches its marker. */
+    private final Map<Long, List<Long>> undecided = new HashMap<>();
+
+    private final SortedSet<Long> doubtful = new TreeSet<>();
 
     private long last = -1;
 
-    /** @param compacted whether the topic is compacted, so that a gap may contain the marker of an unlisted abort */
+    /** @param compacted whether the topic is compacted now, so that {@link #lastOffset} covers transactions that a gap interrupts */
     ExposedAborts(PartitionState state, boolean compacted) {
         this.state = state;
         this.compacted = compacted;
     }
 
-    /** Returns the last offset that may belong to an unlisted aborted transaction, or -1. */
-    long lastOffset(PartitionView view) throws IOException {
+    /** Returns the last offsets of the batches whose marker may have been in a gap. Their topic may once have been compacted. */
+    SortedSet<Long> doubtful() {
+        return doubtful;
+    }
+
+    /** Scans the partition, and returns the last offset that may belong to an unlisted aborted transaction, or -1. */
+    long lastOffset(PartitionView view, long endOffset) throws IOException {
         long next = Math.max(state.logStartOffset(), view.compactedEnd());
-        while (next < state.firstOpenOffset()) {
-            ByteBuffer batches = EntryRun.takeBytes(
-                    view.read(next, READ_BYTES, true, state.firstOpenOffset(), PooledByteBufAllocator.DEFAULT));
+        while (next < endOffset) {
+            ByteBuffer batches =
+                    EntryRun.takeBytes(view.read(next, READ_BYTES, true, endOffset, PooledByteBufAllocator.DEFAULT));
             if (batches.limit() == 0) {
                 onGap();
                 break;
@@ -60,18 +71,22 @@ final class ExposedAborts {
     private void onTransactional(ByteBuffer batches, int at) {
         long producerId = BatchHeader.producerId(batches, at);
         if (BatchHeader.isControl(batches, at)) {
-            Long offset = undecided.remove(producerId);
-            if (offset != null && !EndOfTransaction.commits(batches, at)) {
-                last = Math.max(last, offset);
+            List<Long> offsets = undecided.remove(producerId);
+            if (offsets != null && !EndOfTransaction.commits(batches, at)) {
+                last = Math.max(last, Collections.max(offsets));
             }
         } else if (!state.aborted().contains(producerId, BatchHeader.baseOffset(batches, at))) {
-            undecided.put(producerId, BatchHeader.lastOffset(batches, at));
+            undecided.computeIfAbsent(producerId, id -> new ArrayList<>()).add(BatchHeader.lastOffset(batches, at));
         }
     }
 
     private void onGap() {
-        if (compacted && !undecided.isEmpty()) {
-            last = Math.max(last, Collections.max(undecided.values()));
+        for (List<Long> offsets : undecided.values()) {
+            if (compacted) {
+                last = Math.max(last, Collections.max(offsets));
+            } else {
+                doubtful.addAll(offsets);
+            }
         }
         undecided.clear();
     }

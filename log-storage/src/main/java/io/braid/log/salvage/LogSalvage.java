@@ -140,10 +140,14 @@ public final class LogSalvage implements AutoCloseable {
         apply(usable, scratch);
         try (SharedLog log = scratch.open(shard);
                 Replacements replacements = new Replacements(log, directory, remote, shard)) {
+            long endLsn = lostCompacted.stream()
+                    .mapToLong(entry -> entry.info().endLsn())
+                    .max()
+                    .orElseThrow();
             for (CatalogEntry entry : lostCompacted) {
-                replacements.hideAborts(entry, damaged.get(entry.name()), gaps.in(entry), compacted);
+                replacements.hideAborts(entry, damaged.get(entry.name()), gaps.in(entry), compacted, endLsn);
             }
-            catalog = catalog.next(catalog.name(), catalog.endLsn(), List.of(), replacements.entries());
+            catalog = replacements.withoutDoubtful(catalog);
             missing.addAll(replacements.missing());
             return new Result(usable.with(catalog, state.catalogLsn()), missing);
         }
@@ -186,11 +190,17 @@ public final class LogSalvage implements AutoCloseable {
         apply(state, scratch);
         List<MissingRange> missing = new ArrayList<>();
         try (SharedLog log = scratch.open(shard);
-                TableReader partitions = log.tableSnapshot().reader()) {
-            partitions.forEach(one -> missing.add(new MissingRange(
-                    one.topicId(), one.partition(), lacksRun ? 0 : one.firstOpenOffset(), MissingRange.UNKNOWN)));
+                TableReader partitions = log.tableSnapshot().reader();
+                Replacements replacements = new Replacements(log, files(scratch).directory(), remote, shard)) {
+            partitions.forEach(one -> {
+                if (lacksRun) {
+                    replacements.findDoubtful(one);
+                }
+                return missing.add(new MissingRange(
+                        one.topicId(), one.partition(), lacksRun ? 0 : one.firstOpenOffset(), MissingRange.UNKNOWN));
+            });
+            return new Result(state.with(replacements.withoutDoubtful(state.catalog()), state.catalogLsn()), missing);
         }
-        return new Result(state, missing);
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.braid.log.salvage;
 
 import io.braid.log.SharedLog;
+import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.EntryRun;
+import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
@@ -20,6 +23,7 @@ import io.braid.log.remote.RemoteWaits;
 import io.braid.log.remote.SegmentData;
 import io.braid.log.remote.StoredObject;
 import io.braid.log.rows.RowCursor;
+import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.sorted.SortedWriter;
@@ -29,6 +33,7 @@ import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import io.braid.protocol.records.BatchHeader;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,8 +42,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -56,6 +63,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * consumers would otherwise skip their producers' later transactions. Owned by one thread; blocks.
  */
 final class Replacements implements AutoCloseable {
+    /** Positions in a segment have 32 bits. */
+    private static final long MAX_COPIED_BYTES = 1 << 30;
+
     private final PartitionViews views;
     private final CompactionView log;
     private final EpochTable epochs;
@@ -71,6 +81,9 @@ final class Replacements implements AutoCloseable {
 
     /** The partitions that {@link #hideAborts} has scanned. */
     private final Set<PartitionKey> scanned = new HashSet<>();
+
+    /** The positions of the {@linkplain ExposedAborts#doubtful doubtful} batches, by the ordinal of their object. */
+    private final Map<Integer, Set<Long>> doubtful = new HashMap<>();
 
     Replacements(SharedLog log, Path directory, RemoteStorage target, int shard) throws IOException {
         this.views = log.views();
@@ -124,8 +137,9 @@ final class Replacements implements AutoCloseable {
         long liveFrom = liveFrom(state, index.info());
         writer.begin(key, partition.previousSegment(), state == null ? CopyState.NONE : state.copy());
         index.forEachBatch(new RowCursor(), partition, (row, lsn, baseOffset, offsets, position, size) -> {
-            if (holes.get(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + size - 1) + 1)
-                    .isEmpty()) {
+            if (!isDoubtful(index.info().firstSegment(), position)
+                    && holes.get(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + size - 1) + 1)
+                            .isEmpty()) {
                 ByteBuffer batch = ByteBuffer.allocate(size);
                 SegmentData.FILE.read(file, batch, position);
                 writer.add(lsn, batch.flip());
@@ -183,10 +197,17 @@ final class Replacements implements AutoCloseable {
 
     /**
      * Replaces a lost compacted object if it has {@link ExposedAborts}. An empty compacted batch hides each affected
-     * partition up to its last such record. The log must already have the other replacements.
+     * partition up to its last such record. A partition that has lost its last batch also gets an empty one, because
+     * consumers could otherwise not reach its end. The log must already have the other replacements.
+     *
+     * @param endLsn the end of all lost compacted objects
      */
     void hideAborts(
-            CatalogEntry entry, DamagedObject object, SortedMap<PartitionKey, Gaps.Gap> gaps, Predicate<Uuid> compacted)
+            CatalogEntry entry,
+            DamagedObject object,
+            SortedMap<PartitionKey, Gaps.Gap> gaps,
+            Predicate<Uuid> compacted,
+            long endLsn)
             throws IOException {
         try (SortedWriter writer = writer(entry, List.of())) {
             for (PartitionKey key : gaps.keySet()) {
@@ -195,19 +216,26 @@ final class Replacements implements AutoCloseable {
                 }
                 PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
                 PartitionView view = views.of(state);
-                ExposedAborts aborts = new ExposedAborts(state, compacted.test(state.topicId()));
-                long last = RemoteWaits.during(() -> false, () -> aborts.lastOffset(view));
+                long last = findAborts(state, compacted.test(state.topicId()), state.firstOpenOffset());
+                boolean lacksEnd = state.logStartOffset() < state.nextOffset()
+                        && !log.index().of(state).from(state.nextOffset() - 1).next();
+                if (last < 0 && !lacksEnd) {
+                    continue;
+                }
+                int previous = log.segments()
+                        .compacted()
+                        .previous(entry.run(), entry.info().firstSegment(), key);
+                writer.begin(key, previous, state.copy());
                 if (last >= 0) {
                     report(state, gaps.get(key).endOffset(), last);
                     BatchLocation batch = log.index().of(state).floor(last).orElseThrow();
-                    int previous = log.segments()
-                            .compacted()
-                            .previous(entry.run(), entry.info().firstSegment(), key);
-                    writer.begin(key, previous, state.copy());
                     writer.add(
                             view.lsnOf(last).orElseThrow(),
                             placeholders(AbortedRanges.NONE, last, last, batch.leaderEpoch(), batch.maxTimestamp())
                                     .get(0));
+                }
+                if (lacksEnd) {
+                    extendToEnd(state, Math.max(last + 1, endIn(previous, key)), endLsn - 1, writer);
                 }
             }
             if (writer.batches() > 0) {
@@ -223,6 +251,88 @@ final class Replacements implements AutoCloseable {
                 upload(entry, object, writer.complete(info, entry.run(), this::older));
             }
         }
+    }
+
+    /** Remembers the doubtful batches of a partition, and returns the offset up to which it must be hidden, or -1. */
+    private long findAborts(PartitionState state, boolean compacted, long endOffset) throws IOException {
+        ExposedAborts aborts = new ExposedAborts(state, compacted);
+        long last = RemoteWaits.during(() -> false, () -> aborts.lastOffset(views.of(state), endOffset));
+        for (long offset : aborts.doubtful()) {
+            BatchLocation batch = log.index().of(state).floor(offset).orElseThrow();
+            Segment segment = log.segments().get(batch.segment());
+            if (segment.isArchived()) {
+                doubtful.computeIfAbsent(segment.ordinal(), any -> new HashSet<>())
+                        .add(batch.position());
+            } else {
+                last = Math.max(last, offset);
+            }
+        }
+        return last;
+    }
+
+    /** Finds the doubtful batches of a log that was replayed from its objects, and therefore lists every abort with a marker. */
+    void findDoubtful(PartitionState state) throws IOException {
+        findAborts(state, false, state.nextOffset());
+    }
+
+    private boolean isDoubtful(int segment, long position) {
+        return doubtful.getOrDefault(segment, Set.of()).contains(position);
+    }
+
+    /** Rewrites the objects that have doubtful batches without them, and returns the catalog with all replacements. */
+    Catalog withoutDoubtful(Catalog catalog) throws IOException {
+        List<CatalogEntry> affected = catalog.inLogOrder().stream()
+                .filter(entry -> doubtful.containsKey(entry.info().firstSegment()))
+                .toList();
+        for (CatalogEntry entry : affected) {
+            rewrite(entry, new DamagedObject(target.store(), target.keys(shard), entry.object()));
+        }
+        return catalog.next(catalog.name(), catalog.endLsn(), affected, entries);
+    }
+
+    /** Returns the end of a partition in a compacted segment, or 0 if the ordinal is negative. */
+    private long endIn(int ordinal, PartitionKey key) throws IOException {
+        return ordinal < 0
+                ? 0
+                : older(ordinal)
+                                .orElseThrow()
+                                .find(key.idMsb(), key.idLsb(), key.partition())
+                                .orElseThrow()
+                                .lastOffset()
+                        + 1;
+    }
+
+    /**
+     * Adds an empty batch at a partition's last offset. That batch supersedes all earlier ones, so copies of the committed
+     * ones precede it. The entire partition is already reported as missing.
+     */
+    private void extendToEnd(PartitionState state, long fromOffset, long lsn, SortedWriter writer) throws IOException {
+        PartitionView view = views.of(state);
+        BatchCursor cursor = log.index().of(state).from(Math.max(fromOffset, state.logStartOffset()));
+        while (writer.batchBytes() < MAX_COPIED_BYTES && cursor.next()) {
+            long offset = cursor.lastOffset();
+            ByteBuffer batch = RemoteWaits.during(
+                    () -> false,
+                    () -> EntryRun.takeBytes(view.read(offset, 0, true, offset + 1, PooledByteBufAllocator.DEFAULT)));
+            if (!isDoubtful(cursor.segment(), cursor.position())
+                    && !state.aborted().contains(BatchHeader.producerId(batch, 0), offset)) {
+                writer.add(view.lsnOf(offset).orElseThrow(), batch);
+            }
+        }
+        long last = state.nextOffset() - 1;
+        Optional<BatchLocation> before = log.index().of(state).floor(last);
+        int epoch = Math.max(
+                before.map(BatchLocation::leaderEpoch).orElse(0),
+                state.partition() < PartitionKey.FIRST_MOVED ? epochs.epochAt(lsn) : 0);
+        writer.add(
+                lsn,
+                placeholders(
+                                AbortedRanges.NONE,
+                                last,
+                                last,
+                                epoch,
+                                before.map(BatchLocation::maxTimestamp).orElse(0L))
+                        .get(0));
     }
 
     /** Returns whether a later object of the same run has the partition, and therefore still hides its old batches. */

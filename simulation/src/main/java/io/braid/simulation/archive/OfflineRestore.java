@@ -70,10 +70,7 @@ final class OfflineRestore {
         world.await("the offline restore", () -> commands.stream().noneMatch(SimProcess::isAlive));
         target.start();
         new CopyReader(target, source.ledger, "").require(owed);
-        // A scan cannot reach the end of a partition whose last records are missing.
-        if (copy.damaged.isEmpty()) {
-            new KeyAudit(target).verify("app.", "keyed.");
-        }
+        new KeyAudit(target).verify("app.", "keyed.");
         world.tally.count(partial ? "partial offline restores" : "offline restores");
         target.admin().close();
         target.machines.forEach(Machine::kill);
