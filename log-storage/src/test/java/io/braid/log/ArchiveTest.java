@@ -9,6 +9,9 @@ import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.index.PartitionKey;
+import io.braid.log.read.EntryView;
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.remote.RemoteWaits;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
@@ -16,6 +19,7 @@ import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -436,6 +441,46 @@ class ArchiveTest {
                 records.checkAll();
             }
         }
+    }
+
+    @Test
+    void cacheOfRecentBatchesReturnsNoneThatTheArchiveHasCompacted() throws IOException {
+        PartitionKey table = new PartitionKey(ArchivedShard.COMPACTED, 1, 0);
+        records.write(table, "kept", 10);
+        shard.settle(0);
+        long from = follower.log().entries().offsets().of(follower.log().nextLsn());
+        transactionalBatches(0);
+        records.write(table, "aborted", 10, true);
+        records.write(table, "kept", 10);
+        shard.commit();
+        assertThat(transactionalBatches(from)).isOne();
+
+        for (int step = 0; step < 4; step++) {
+            shard.leader.compact();
+            shard.settle(0);
+        }
+
+        int row = follower.log().partitions().find(table.idMsb(), table.idLsb(), 0);
+        assertThat(follower.log().transactions().aborted(row).size()).isZero();
+        assertThat(transactionalBatches(from)).isZero();
+    }
+
+    /** Reads the follower's log as views and scans do. */
+    private int transactionalBatches(long fromOffset) throws IOException {
+        EntryView view = follower.log().entries();
+        List<Boolean> found = new ArrayList<>();
+        RemoteWaits.during(
+                () -> false,
+                () -> view.read(
+                        new LogOrderReader(),
+                        fromOffset,
+                        view.offsets().of(view.nextLsn()),
+                        1 << 20,
+                        (idMsb, idLsb) -> true,
+                        batch -> found.add(BatchHeader.isTransactional(batch.bytes(), batch.at())
+                                && !BatchHeader.isControl(batch.bytes(), batch.at())
+                                && BatchHeader.count(batch.bytes(), batch.at()) > 0)));
+        return Collections.frequency(found, true);
     }
 
     @Test

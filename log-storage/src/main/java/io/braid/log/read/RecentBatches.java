@@ -66,7 +66,9 @@ public final class RecentBatches {
     /** Offers the batches from an LSN on. Returns the LSN to continue from, or -1 if they are not cached. */
     long read(EntryView view, long fromLsn, OrderedPass pass) throws IOException {
         ByteBuffer rows = rows(view, fromLsn, pass.endLsn());
-        if (rows == null) {
+        // An earlier leader may have compacted batches of this replica's active segment, whose aborts are then
+        // forgotten.
+        if (rows == null || fromLsn < view.compacted().endLsn()) {
             return -1;
         }
         view.checkNotTruncated();

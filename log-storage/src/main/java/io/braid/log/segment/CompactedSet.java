@@ -30,6 +30,8 @@ public final class CompactedSet implements CompactedSegments {
     /** The compacted segments, sorted by ordinal. */
     private final List<Member> members;
 
+    private final long endLsn;
+
     /**
      * A compacted segment.
      *
@@ -54,6 +56,15 @@ public final class CompactedSet implements CompactedSegments {
         List<Member> sorted = new ArrayList<>(members);
         sorted.sort(Comparator.comparingInt(member -> member.segment().ordinal()));
         this.members = List.copyOf(sorted);
+        this.endLsn = members.stream()
+                .mapToLong(member -> member.segment().endLsn())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the LSN from which no batch has been compacted. */
+    public long endLsn() {
+        return endLsn;
     }
 
     /** Returns a set that never becomes stale. */
