@@ -395,6 +395,58 @@ class ArchiveRepairTest {
         assertThat(shard.leader.damage().strandedObjects()).isZero();
     }
 
+    /** Stops one replica as the original, and restarts the other alone as its copy. */
+    private ArchivedShard.Replica startCopy() throws IOException {
+        shard.replicas.remove(follower);
+        shard.leader.kill();
+        return follower;
+    }
+
+    @Test
+    void copyOfAStoppedShardSparesTheOriginalsObjectsUntilItsPinEnds() throws IOException {
+        shard.policy = ArchivedShard.POLICY;
+        archive(TIERED, 1);
+        List<String> needed = keys("");
+        shard.leader.remote.startPinMs(100_000);
+        startCopy().close();
+
+        records.deleteTopic(TIERED);
+        shard.settle();
+        shard.leader.kill();
+        shard.settle();
+
+        assertThat(shard.leader.status().objects()).isZero();
+        assertThat(keys("")).containsAll(needed);
+        assertThat(keys("/pins/"))
+                .isNotEmpty()
+                .allMatch(key -> key.matches("cluster/shards/0/pins/start-\\d+/\\d{10}-\\w{16}"));
+        assertThat(shard.leader.log().archive().pinnedUntilMs()).isGreaterThan(shard.nowMs);
+
+        shard.settle(100_000);
+        assertThat(keys("")).doesNotContainAnyElementsOf(needed);
+        assertThat(keys("/pins/")).isEmpty();
+    }
+
+    @Test
+    void originalRebuildsTheObjectsThatItsCopyHasMerged() throws IOException {
+        shard.policy = ArchivedShard.POLICY;
+        archive(TIERED, 1);
+        Map<String, ByteBuffer> needed = contents(".segment");
+        ArchivedShard.Replica original = startCopy();
+        ArchivedRecords ofCopy = new ArchivedRecords(shard);
+        for (int i = 0; i < 7; i++) {
+            ofCopy.write(TIERED, "k", 20_000);
+            shard.settle();
+        }
+        assertThat(keys(".segment")).doesNotContainAnyElementsOf(needed.keySet());
+
+        shard.electUncleanly(original);
+        shard.settle();
+
+        assertThat(contents(".segment")).containsAllEntriesOf(needed);
+        records.checkAll();
+    }
+
     @Test
     void routineChecksKeepTheirRate() throws IOException {
         for (int i = 0; i < 6; i++) {

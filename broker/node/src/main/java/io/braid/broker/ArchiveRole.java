@@ -60,6 +60,9 @@ final class ArchiveRole implements AutoCloseable {
                 () -> clusterId,
                 monotonicMs);
         storage.pins(new PointPins());
+        // Periodic points keep replaced objects just as long, so this does not delay erasure beyond its deadline.
+        storage.startPinMs(
+                settings.backupIntervalMs() < 0 ? 0 : settings.pointRetention().allMs());
     }
 
     /**

@@ -341,6 +341,13 @@ public final class LogArchive {
                 failure());
     }
 
+    /** Returns the time until which a leader's {@link StartPins} may keep replaced objects, or -1. */
+    public long pinnedUntilMs() {
+        return leadership == null || leadership.sweeps().garbageObjects() == 0
+                ? -1
+                : leadership.sweeps().startPins.untilMs();
+    }
+
     /** Returns whether this replica leads and has searched all objects since the last deletion. */
     public boolean isScanned() {
         return leadership != null && leadership.rewrites().scannedMs(Long.MAX_VALUE) == Long.MAX_VALUE;

@@ -87,11 +87,12 @@ record ObjectRepair(
         return own.isEmpty() || !own.stream().allMatch(Segment::isSealed) ? Optional.empty() : from(own);
     }
 
-    /** Uses the objects from which this one was merged or rewritten. {@link LastCopies} keeps them for that purpose. */
+    /**
+     * Uses the objects from which this one was merged or rewritten, or into which a copy of the cluster has merged it.
+     * {@link LastCopies} keeps them for that purpose.
+     */
     private Optional<Runnable> fromPredecessors() throws IOException {
-        if (entry.replaceByMs() != 0) {
-            return Optional.empty();
-        }
+
         for (ObjectName name : listing.catalogs) {
             List<CatalogEntry> inputs = replica.load(name).stream()
                     .flatMap(old -> old.inLogOrder().stream())

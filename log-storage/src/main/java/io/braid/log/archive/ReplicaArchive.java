@@ -12,6 +12,7 @@ import io.braid.log.remote.ShardKeys;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.ArchiveMarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ final class ReplicaArchive extends ArchiveJob {
     final ArchivableLog log;
 
     private final List<Segment> retired = new ArrayList<>();
+    private final Optional<ObjectName> recoveredCatalog;
     private OpenArchive open;
     /** The result of {@link #save} that the shard thread has not installed yet. */
     private volatile OpenArchive saved = OpenArchive.NONE;
@@ -36,6 +38,16 @@ final class ReplicaArchive extends ArchiveJob {
         this.context = context;
         this.log = log;
         this.open = open;
+        this.recoveredCatalog = lastCatalog();
+    }
+
+    private Optional<ObjectName> lastCatalog() {
+        return log.marks().catalog().map(ArchiveMarks.CatalogMark::name);
+    }
+
+    /** Returns the last catalog that the log names, unless a leader has replaced it since the log was opened. */
+    Optional<ObjectName> catalogIfUnchanged() {
+        return lastCatalog().equals(recoveredCatalog) ? recoveredCatalog : Optional.empty();
     }
 
     OpenArchive open() {

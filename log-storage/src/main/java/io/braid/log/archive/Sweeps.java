@@ -14,6 +14,7 @@ final class Sweeps extends ArchiveJob {
     private final Leader leader;
     private final Sweeper sweeper;
     final LastCopies lastCopies;
+    final StartPins startPins;
     /** The segments that have been published since the last sweep. */
     private final Set<ObjectName> unlisted = new HashSet<>();
 
@@ -21,6 +22,7 @@ final class Sweeps extends ArchiveJob {
         RemoteStorage remote = publisher.replica.remote();
         this.publisher = publisher;
         this.leader = leader;
+        this.startPins = new StartPins(publisher.replica);
         this.lastCopies = new LastCopies(publisher.replica, leader.epoch());
         this.sweeper = new Sweeper(
                 publisher.writer.objects().keys(),
@@ -68,6 +70,7 @@ final class Sweeps extends ArchiveJob {
             return () -> publisher::repeat;
         }
         return () -> {
+            startPins.update(nowMs);
             publisher.replica.remote().repairPins(publisher.replica.keys());
             sweeper.sweep(publisher.replica.remote().store(), publisher.replica.catalog(), lastCopies);
             return unlisted::clear;

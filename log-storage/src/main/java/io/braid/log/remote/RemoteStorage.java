@@ -45,6 +45,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final ExecutorService jobs;
     private final AtomicLong checksReservedUntilMs = new AtomicLong(Long.MIN_VALUE);
     private volatile Pins pins = (any, keys) -> {};
+    private volatile long startPinMs;
     private volatile boolean writable;
     private boolean scratchReady;
     private boolean closed;
@@ -108,6 +109,15 @@ public final class RemoteStorage implements AutoCloseable {
     /** Must be called before any log is opened. */
     public void pins(Pins owner) {
         pins = owner;
+    }
+
+    /** Sets the time for which the objects that a shard has at its start are not deleted. The default is 0. */
+    public void startPinMs(long ms) {
+        startPinMs = ms;
+    }
+
+    public long startPinMs() {
+        return startPinMs;
     }
 
     /** Must precede each sweep. Blocks. */

@@ -1,12 +1,16 @@
 package io.braid.log.remote;
 
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The keys of one shard's objects in the store. */
 public record ShardKeys(String clusterId, int shard) {
     private static final String SEGMENT = ".segment";
     private static final String CATALOG = ".catalog";
     private static final String PINS = "pins/";
+    private static final Pattern START_PIN = Pattern.compile("/" + PINS + "start-(\\d{1,18})/");
 
     public String prefix() {
         return clusterId + "/shards/" + shard + "/";
@@ -38,6 +42,17 @@ public record ShardKeys(String clusterId, int shard) {
     /** Returns the key of an empty object that allows the deletion of stranded objects from before the name's epoch. */
     public String discarded(ObjectName name) {
         return prefix() + "discarded/" + name;
+    }
+
+    /** Returns the pin that protects the catalog with which a shard has started, until a time. */
+    public String startPin(long untilMs, ObjectName catalog) {
+        return pin("start-" + untilMs, catalog);
+    }
+
+    /** Returns the end of a {@link #startPin}, or empty for any other key. */
+    public static OptionalLong endOfStartPin(String key) {
+        Matcher match = START_PIN.matcher(key);
+        return match.find() ? OptionalLong.of(Long.parseLong(match.group(1))) : OptionalLong.empty();
     }
 
     /** Returns the prefix of all pins. */

@@ -15,7 +15,11 @@ public enum StorageAction {
     /** Takes the store from any other copy of the cluster. */
     ADOPT(4),
     /** Allows the deletion of stranded objects. */
-    DISCARD(5);
+    DISCARD(5),
+    /** An action of a later release, which the broker rejects. */
+    UNKNOWN(Integer.MAX_VALUE);
+
+    public static final String UNSUPPORTED = "the broker does not support this storage action; upgrade all brokers";
 
     private final int id;
 
@@ -35,12 +39,11 @@ public enum StorageAction {
         }
     }
 
-    /** Treats an unknown action as {@link #NONE}. */
     public static StorageAction read(ByteReader in) {
         int wanted = in.readVarint();
         return Stream.of(values())
                 .filter(action -> action.id == wanted)
                 .findFirst()
-                .orElse(NONE);
+                .orElse(UNKNOWN);
     }
 }

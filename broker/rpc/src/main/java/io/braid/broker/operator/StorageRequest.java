@@ -36,7 +36,7 @@ public final class StorageRequest extends VendorMessage {
     @Override
     protected void decodeExtension(ByteReader in) {
         StorageAction requested = StorageAction.read(in);
-        action = requested.api() == apiKey() ? requested : StorageAction.NONE;
+        action = requested.api() == apiKey() ? requested : StorageAction.UNKNOWN;
     }
 
     @Override

@@ -36,6 +36,10 @@ final class RemovedArchives {
         return Set.copyOf(foundMs.keySet());
     }
 
+    private static boolean isInForce(String pin, long nowMs) {
+        return ShardKeys.endOfStartPin(pin).orElse(Long.MAX_VALUE) > nowMs;
+    }
+
     private boolean delete(ObjectStore store, ShardKeys shard, long nowMs) throws StoreException {
         List<String> keys = new ArrayList<>();
         store.list(shard.prefix(), object -> keys.add(object.key()));
@@ -44,11 +48,12 @@ final class RemovedArchives {
         }
         // A backup that started before the removal may still add a pin.
         long waitedMs = nowMs - foundMs.computeIfAbsent(shard.shard(), id -> nowMs);
-        if (waitedMs < BackupExpiry.FAILED_AFTER_MS || keys.stream().anyMatch(key -> key.startsWith(shard.pins()))) {
+        if (waitedMs < BackupExpiry.FAILED_AFTER_MS
+                || keys.stream().anyMatch(key -> key.startsWith(shard.pins()) && isInForce(key, nowMs))) {
             return false;
         }
         pins.repair(store, shard);
-        if (!ObjectCopy.sizes(store, shard.pins()).isEmpty()) {
+        if (ObjectCopy.sizes(store, shard.pins()).keySet().stream().anyMatch(pin -> isInForce(pin, nowMs))) {
             return false;
         }
         store.delete(keys);

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Queries the archives of this broker's replicas, without waiting for the store. Thread-safe.
@@ -35,7 +37,7 @@ public record LocalStorage(
         Optional<FencedStore> store) {
     private static final long SHARD_TIMEOUT_S = 3;
 
-    private record Replica(ShardStorage storage, ArchiveDamage damage, boolean checking) {}
+    private record Replica(ShardStorage storage, ArchiveDamage damage, boolean checking, long pinnedUntilMs) {}
 
     /** Returns the store's URL, or an empty string. */
     String url() {
@@ -52,6 +54,9 @@ public record LocalStorage(
 
     /** Starts an action and returns a report, which omits the replicas that do not respond. */
     public CompletableFuture<StorageReport> report(StorageAction action) {
+        if (action == StorageAction.UNKNOWN) {
+            return CompletableFuture.failedFuture(Errors.INVALID_REQUEST.exception(StorageAction.UNSUPPORTED));
+        }
         List<CompletableFuture<Optional<Replica>>> replicas =
                 shards.ids().stream().map(id -> query(id, action)).toList();
         BackupStatus backup = backups.get();
@@ -69,12 +74,15 @@ public record LocalStorage(
                         exists ? backup.lastSuccessMs() : -1,
                         backup.scheduling() ? backup.failure() : "",
                         checks(all),
-                        backup.scheduling()
-                                ? backup.holds().stream()
-                                        .mapToLong(Hold::untilMs)
-                                        .max()
-                                        .orElse(-1)
-                                : -1));
+                        heldUntilMs(backup, all)));
+    }
+
+    private static long heldUntilMs(BackupStatus backup, List<Replica> replicas) {
+        return LongStream.concat(
+                        backup.scheduling() ? backup.holds().stream().mapToLong(Hold::untilMs) : LongStream.empty(),
+                        replicas.stream().mapToLong(Replica::pinnedUntilMs))
+                .max()
+                .orElse(-1);
     }
 
     private CompletableFuture<Optional<Replica>> query(int shardId, StorageAction action) {
@@ -82,7 +90,7 @@ public record LocalStorage(
         boolean submitted = shards.inspect(shardId, log -> {
             LogArchive archive = log.archive();
             switch (action) {
-                case NONE -> {}
+                case NONE, UNKNOWN -> {}
                 case UPLOAD -> archive.uploadNow();
                 case ADOPT -> archive.retryNow();
                 case LIST -> archive.checkNow(false);
@@ -90,7 +98,10 @@ public record LocalStorage(
                 case DISCARD -> archive.discardStranded();
             }
             result.complete(Optional.of(new Replica(
-                    describe(shardId, log, metadata.runtime().steadyMs()), archive.damage(), archive.isChecking())));
+                    describe(shardId, log, metadata.runtime().steadyMs()),
+                    archive.damage(),
+                    archive.isChecking(),
+                    archive.pinnedUntilMs())));
         });
         return metadata.runtime()
                 .completeOnTimeout(

@@ -52,6 +52,10 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
     @Override
     public CompletableFuture<StorageResponse> respond(Caller caller, short version, StorageRequest request) {
         short api = request.apiKey();
+        if (request.action() == StorageAction.UNKNOWN) {
+            return CompletableFuture.completedFuture(
+                    new StorageResponse(api, Errors.INVALID_REQUEST, StorageAction.UNSUPPORTED));
+        }
         boolean upload = api == OperatorApis.UPLOAD_SHARDS;
         if (!local.settings().enabled()) {
             return CompletableFuture.completedFuture(

@@ -38,7 +38,12 @@ class RemovedArchivesTest {
         MemoryStore store = new MemoryStore();
         String pin = keys(3).pin("point", name);
         for (String key : List.of(
-                keys(0).segment(name), keys(2).segment(name), keys(3).segment(name), pin, keys(4).segment(name))) {
+                keys(0).segment(name),
+                keys(2).segment(name),
+                keys(2).startPin(1, name),
+                keys(3).segment(name),
+                pin,
+                keys(4).segment(name))) {
             store.put(key, ObjectStore.Content.of(new byte[0]));
         }
         RemovedArchives removed = new RemovedArchives();
