@@ -33,6 +33,7 @@ final class ArchiveRole implements AutoCloseable {
     private final Optional<FencedStore> fenced;
     private final RemoteStorage storage;
     private final ScheduledExecutorService claims;
+    private final long startPinMs;
     private volatile Path scratch;
     private volatile String clusterId = "";
 
@@ -61,8 +62,8 @@ final class ArchiveRole implements AutoCloseable {
                 monotonicMs);
         storage.pins(new PointPins());
         // Periodic points keep replaced objects just as long, so this does not delay erasure beyond its deadline.
-        storage.startPinMs(
-                settings.backupIntervalMs() < 0 ? 0 : settings.pointRetention().allMs());
+        this.startPinMs =
+                settings.backupIntervalMs() < 0 ? 0 : settings.pointRetention().allMs();
     }
 
     /**
@@ -121,6 +122,9 @@ final class ArchiveRole implements AutoCloseable {
                 clusterId = image.clusterId();
                 if (image.metadataVersion() >= MetadataVersion.ARCHIVE) {
                     storage.allowArchives();
+                }
+                if (image.metadataVersion() >= MetadataVersion.CLAIM_RENEWALS) {
+                    storage.startPinMs(startPinMs);
                 }
             }
 

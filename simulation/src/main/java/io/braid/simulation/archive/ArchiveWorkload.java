@@ -18,6 +18,7 @@ import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.topics.TopicClient;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +112,9 @@ public final class ArchiveWorkload implements Workload {
                 new Action(
                         "storage command",
                         10,
-                        choices -> status(choices.pick(List.of(StorageAction.values())), choices)),
+                        choices -> status(
+                                choices.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(StorageAction.UNKNOWN)))),
+                                choices)),
                 new Action("create a backup", 10, operator::create),
                 new Action("verify a backup", 8, operator::verify),
                 new Action("hold a backup", 8, operator::hold),
