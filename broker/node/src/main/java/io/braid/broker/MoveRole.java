@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.archive.backup.ArrivalMarks;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.move.CarriedState;
@@ -12,6 +13,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.Throttle;
 import io.braid.broker.shard.ShardMoves;
 import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -109,6 +111,18 @@ final class MoveRole implements MoveEnvironment, Component {
                         .send(leader, ReplicationApis.MOVE, request, TIMEOUT)
                         .handle((response, failure) ->
                                 failure == null ? (MoveResponse) response : new MoveResponse(Errors.NETWORK_EXCEPTION));
+    }
+
+    @Override
+    public CompletableFuture<Void> markArrival(int shardId, int leaderEpoch, long lsn) {
+        if (lsn == 0
+                || !node.config().remoteStorage().enabled()
+                || image().metadataVersion() < MetadataVersion.BACKUP_HOLDS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return node.metadata()
+                .submit(new ArrivalMarks(image()).add(shardId, leaderEpoch, lsn))
+                .thenAccept(result -> result.error().maybeThrow());
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,39 @@ class BackupAccidentsTest {
             WAIT.until(() -> braid(node, "backup list").contains("holds=lost-after-" + point));
             braid(node, "shards restore " + target);
             assertThat(read(node, "t", 0)).isEqualTo(Map.of(0L, "kept"));
+        }
+    }
+
+    @Test
+    void pointIsHeldIfAnOutdatedDiskLacksOnlyAPartitionMove() throws Exception {
+        String point;
+        int target;
+        try (TestNode node = start("node", "shards.per.pool", "2");
+                var producer = node.producer()) {
+            braid(node, "topics create t --partitions 2");
+            producer.send(record("t", 0, "moved")).get();
+            producer.send(record("t", 1, "stays")).get();
+            braid(node, "storage upload");
+            point = BackupSupport.create(node);
+            target = new TestMoves(node).image().topic("t").orElseThrow().shardOf(1);
+        }
+        Path log = dir.resolve("node/shards/" + target);
+        Path outdated = dir.resolve("outdated");
+        try (Stream<Path> files = Files.walk(log)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, outdated.resolve(log.relativize(file)));
+            }
+        }
+        try (TestNode node = start("node", "shards.per.pool", "2")) {
+            new TestMoves(node).move("t", 0);
+        }
+        Utils.delete(log.toFile());
+        Files.move(outdated, log);
+
+        try (TestNode node = start("node", "shards.per.pool", "2")) {
+            WAIT.until(() -> braid(node, "backup list").contains("holds=lost-after-" + point));
+            braid(node, "shards restore " + target + " --topic t --to lost");
+            assertThat(read(node, "lost", 0)).isEqualTo(Map.of(0L, "moved"));
         }
     }
 

@@ -118,10 +118,13 @@ final class Arrivals {
             } else if (copy.rejection().isEmpty() && chunk.handover().isPresent()) {
                 takeOver(key, arrival, chunk.handover().get(), respond);
             } else if (chunk.flush()) {
+                long lsn = host.replica().commitLsn();
                 host.then(
-                        host.flushed(),
+                        host.flushed()
+                                .thenCompose(
+                                        flushed -> environment.markArrival(host.shardId(), arrival.leaderEpoch(), lsn)),
                         (done, flushedMs) -> respond.accept(
-                                isCurrent(key, arrival)
+                                done.failure() == null && isCurrent(key, arrival)
                                         ? offsets(key, MoveResponse.NOT_READY)
                                         : new MoveResponse(Errors.NO_REASSIGNMENT_IN_PROGRESS)));
             } else {

@@ -21,6 +21,11 @@ public interface MoveEnvironment {
     /** Submits a step to the controllers. Only the image reports its outcome. */
     CompletableFuture<?> submit(MoveStep step);
 
+    /** Records that a shard has committed and fsynced a copy below an LSN, so that backups notice if its log loses the copy. */
+    default CompletableFuture<Void> markArrival(int shardId, int leaderEpoch, long lsn) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Sends a request to the leader of its shard, which may be this broker. */
     CompletableFuture<MoveResponse> send(MoveRequest request);
 

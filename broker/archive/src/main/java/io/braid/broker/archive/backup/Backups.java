@@ -21,6 +21,7 @@ import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
+import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.BrokerImage;
@@ -260,6 +261,9 @@ public final class Backups implements Component {
             List<Integer> shardIds = new ArrayList<>(removed.sweep(store(), image, nowMs));
             image.shards().forEach(shard -> shardIds.add(shard.id()));
             new BackupExpiry(store(), image.clusterId(), new ExpiryRules(retention, keepsNewest)).run(shardIds, nowMs);
+            for (Command removal : new ArrivalMarks(image).removals()) {
+                var unused = node.metadata().submit(removal); // The next expiry retries a failure.
+            }
             schedule.onExpired(nowMs);
             refresh();
             // Unlike a new cluster, a restored one starts with data.

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the shards that have lost records of a restore point which arrived through a later partition move. Such a log can
- * still contain its own part of the point, so it is compared with the catalogs of its earlier leaders. Blocks.
+ * still contain its own part of the point, so it is compared with its {@link ArrivalMarks} and the catalogs of its
+ * earlier leaders. Blocks.
  */
 record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, MetadataSource metadata) {
     /** Returns the shards to which the partitions of a point's topic have moved since. */
@@ -47,6 +48,10 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, M
             if (targets.contains(log.shardId())) {
                 lastLostEpoch(log, pointEpochs.getOrDefault(log.shardId(), 0))
                         .ifPresent(epoch -> lostEpochs.put(log.shardId(), epoch));
+                new ArrivalMarks(image)
+                        .lastLostEpoch(log).stream()
+                                .filter(epoch -> epoch >= pointEpochs.getOrDefault(log.shardId(), 0))
+                                .forEach(epoch -> lostEpochs.merge(log.shardId(), epoch, Math::max));
             }
         }
         Set<Integer> lost = new HashSet<>();

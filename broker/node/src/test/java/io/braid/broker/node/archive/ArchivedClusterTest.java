@@ -15,6 +15,8 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
+import io.braid.controller.MoveStep;
+import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import java.io.File;
@@ -240,11 +242,20 @@ class ArchivedClusterTest {
                     .isNotEmpty()
                     .allMatch(File::delete);
 
+            // The partition cannot lower its replication factor until its records are readable again.
+            moves.submit(TOPIC, 0, new MoveStep.ToReplicationFactor(1));
+            Waits.await("the move meets the lost object").until(() -> NodeInternals.inspect(
+                            cluster.node(leader).node(),
+                            shard.id(),
+                            log -> log.archive().damage().objects() > 0)
+                    .orElse(false));
+            assertThat(moves.relocation(TOPIC, 0).hasMoved()).isFalse();
+
             cluster.start(removed);
 
             Waits.await("the log is deleted")
                     .until(() -> !Files.exists(cluster.data(removed).resolve("shards/" + shard.id())));
-            assertThat(TieredTopics.bytes(store)).isGreaterThan(BYTES);
+            moves.awaitState(TOPIC, 0, Relocation::hasMoved);
             assertThat(read(cluster.node(leader), TOPIC)).containsExactly(0);
         }
     }
