@@ -7,6 +7,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
+import io.braid.image.Restore;
 import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
@@ -30,8 +31,8 @@ public final class RestoredMetadata {
     private RestoredMetadata() {}
 
     /**
-     * Places the shards on new brokers, which are fenced and in sync. Pauses mirror links, and drops the controllers and
-     * the settings of individual brokers.
+     * Places the shards on new brokers, which are fenced and in sync. Pauses mirror links, ends restores, and drops the
+     * controllers and the settings of individual brokers.
      *
      * @param racks the rack of each new broker by id, or "" for none
      */
@@ -69,7 +70,33 @@ public final class RestoredMetadata {
             records.add(new MetadataRecord.MirrorLinkChanged(
                     link.with(link.source(), link.prefixes(), link.bytesPerSecond(), true)));
         }
+        source.restores().running().forEach(restore -> records.add(new MetadataRecord.RestoreChanged(ended(restore))));
         return new MetadataState(source.apply(version, records), RequestTable.EMPTY);
+    }
+
+    /** The new cluster lacks the restore's point. Topics whose predecessors are already deleted need only their staged records. */
+    private static Restore ended(Restore restore) {
+        if (restore.phase() == Restore.Phase.FILLING) {
+            return restore.with(restore.phase(), restore.progress(), "");
+        }
+        return restore.with(
+                restore.isReplacing() ? Restore.Phase.FILLING : Restore.Phase.CANCELING,
+                restore.progress().withOmission(describeEnd(restore)),
+                "");
+    }
+
+    /** Returns a warning for each restore that a cluster with this source cannot complete. */
+    public static List<String> unfinishedRestores(ClusterImage source) {
+        return source.restores().running().stream()
+                .filter(restore -> restore.phase().compareTo(Restore.Phase.FILLING) < 0)
+                .map(RestoredMetadata::describeEnd)
+                .toList();
+    }
+
+    private static String describeEnd(Restore restore) {
+        return "the restore of " + restore.spec().describe()
+                + " had not finished in this cluster's restore point, and is canceled;"
+                + " for its records and offsets, build a cluster from the point " + restore.point();
     }
 
     /** Returns the source's metadata with a {@link RetentionPause} for the entire cluster. */

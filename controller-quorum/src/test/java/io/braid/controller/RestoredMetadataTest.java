@@ -9,13 +9,19 @@ import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
 import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
+import io.braid.image.Restore;
+import io.braid.image.RestoreProgress;
+import io.braid.image.RestoreSpec;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
+import io.braid.image.TopicScope;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoredMetadataTest {
     private static final Configs SETTING = Configs.of(Map.of("num.io.threads", "3"));
@@ -62,6 +68,29 @@ class RestoredMetadataTest {
         assertThat(image.mirrorLink("link").orElseThrow().paused()).isTrue();
         assertThat(image.config(ClusterImage.BROKER_RESOURCE, "")).isEqualTo(SETTING);
         assertThat(image.config(ClusterImage.BROKER_RESOURCE, "1")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CREATING, CANCELING, 1",
+        "COPYING, CANCELING, 1",
+        "SWAPPING, FILLING, 1",
+        "FILLING, FILLING, 0",
+        "DONE, DONE, 0"
+    })
+    void runningRestoresEndWithoutTheirPoints(Restore.Phase before, Restore.Phase after, int warnings) {
+        var spec = new RestoreSpec(TopicScope.topic("t"), "t", List.of(), false, RestoreSpec.OnConflict.REPLACE);
+        ClusterImage source = SOURCE.apply(
+                10,
+                List.of(new MetadataRecord.RestoreChanged(
+                        new Restore(1, spec, "older", 3, before, RestoreProgress.planned(1, 0), ""))));
+
+        Restore restore = restored(source, Map.of(1, "")).restores().get(1).orElseThrow();
+
+        assertThat(restore.phase()).isEqualTo(after);
+        assertThat(RestoredMetadata.unfinishedRestores(source))
+                .hasSize(warnings)
+                .isEqualTo(restore.progress().examples());
     }
 
     @Test

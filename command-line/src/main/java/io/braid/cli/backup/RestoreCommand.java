@@ -130,7 +130,7 @@ public final class RestoreCommand extends ConsoleCommand {
                             LogDirectory.SYSTEM_DRIVER,
                             points,
                             target,
-                            new NodeRestore.Options(!resumeRetention, partial, console::line),
+                            new NodeRestore.Options(!resumeRetention, partial, console::line, console.err()::println),
                             this::report)
                     .run(point, clusterId, racks, copied -> awaitBrokers(copied, target));
             console.line("restored node=" + config.node().nodeId() + " cluster=" + plan.clusterId() + " point="

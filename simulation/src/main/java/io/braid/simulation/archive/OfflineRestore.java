@@ -63,7 +63,7 @@ final class OfflineRestore {
                                 new SimDriver(),
                                 new RestorePoints(SimProcess.current().runtime(), copy.store, point.id.clusterId()),
                                 copy.store,
-                                new NodeRestore.Options(true, partial, this::onMissing),
+                                new NodeRestore.Options(true, partial, this::onMissing, world::log),
                                 (done, total) -> {})
                         .run(point.id.name(), target.name, brokers)))
                 .toList();

@@ -46,8 +46,10 @@ public record NodeRestore(
      *
      * @param partial whether to continue without damaged objects
      * @param missing receives a line for each range of offsets that is lost with them
+     * @param warnings receives the problems that do not concern damaged objects
      */
-    public record Options(boolean pausesRetention, boolean partial, Consumer<String> missing) {}
+    public record Options(
+            boolean pausesRetention, boolean partial, Consumer<String> missing, Consumer<String> warnings) {}
 
     /** Receives the stored bytes that are restored so far, on any thread. */
     public interface Progress {
@@ -105,6 +107,7 @@ public record NodeRestore(
                 plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image,
                 plan.clusterId(),
                 plan.brokers());
+        RestoredMetadata.unfinishedRestores(image).forEach(options.warnings());
         plan.claim(target);
         directories.begin(plan, runtime, disk);
         restoreShards(point, plan, metadata.image(), directories);
