@@ -6,6 +6,7 @@ import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
 import io.braid.image.DeadLetterOwner;
 import io.braid.image.MetadataRecord;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import java.util.ArrayList;
@@ -62,6 +63,12 @@ final class ConfigDecisions {
                 continue;
             }
             topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
+            if (ofTopic
+                    && image.metadataVersion() >= MetadataVersion.STAGED_RESTORES
+                    && names(change, RetentionPause.TOPIC_KEY)
+                    && !names(change, RetentionPause.OWNER_KEY)) {
+                RetentionPause.onAltered(after);
+            }
             topic.ifPresent(changed -> after.compute(
                     CreationStamps.CONFIG, (key, value) -> changed.configs().get(key)));
             Optional<Item> rejected = topic.flatMap(changed -> guard.apply(changed, after));
@@ -85,6 +92,11 @@ final class ConfigDecisions {
             items.add(Item.done(name, topic.map(TopicImage::id).orElse(Uuid.ZERO_UUID)));
         }
         return new Decision(records, CommandResult.of(items));
+    }
+
+    private static boolean names(ConfigChange change, String key) {
+        return change.operations().stream()
+                .anyMatch(operation -> operation.key().equals(key));
     }
 
     private static Optional<String> checkAppended(ConfigChange change, Map<String, String> after, ClusterImage image) {

@@ -42,11 +42,11 @@ public final class TopicsRestoresCommand extends RestoreWatch {
             return;
         }
         if (resume != null) {
-            print(Fields.of(
-                            "restore",
-                            request(client, new EndRestoreRequest(resume, false))
-                                    .name())
-                    .with("retention", "resumed"));
+            Restore resumed = request(client, new EndRestoreRequest(resume, false));
+            print(Fields.of("restore", resumed.name()).with("retention", "resumed"));
+            if (!resumed.error().isEmpty()) {
+                note(resumed.error());
+            }
             return;
         }
         List<Restore> restores = list(client);

@@ -42,6 +42,10 @@ class ShardRestoreTest {
                 var producer = node.producer();
                 var consumer = node.consumer("group.id", "g")) {
             braid(node, "topics create t --partitions 3");
+            braid(node, "topics create early --partitions 1 --config retention.paused=true");
+            braid(node, "topics create late --partitions 1");
+            producer.send(record("early", 0, "")).get();
+            producer.send(record("late", 0, "")).get();
             for (int i = 0; i < 6; i++) {
                 producer.send(record("t", i % 3, i)).get();
             }
@@ -86,10 +90,22 @@ class ShardRestoreTest {
                     .isEqualTo(1);
 
             TestMoves moves = new TestMoves(node);
-            braid(
-                    node,
-                    "topics restores --resume-retention "
-                            + moves.image().restores().all().get(0).name());
+            braid(node, "topics alter late --config retention.paused=true");
+            CommandLineRun resumed = CommandLineRun.of(
+                    "topics",
+                    "restores",
+                    "--resume-retention",
+                    moves.image().restores().all().get(0).name(),
+                    "--bootstrap",
+                    node.bootstrap());
+            assertThat(resumed.code()).isZero();
+            assertThat(resumed.err()).contains("stays paused in early, late, which");
+            assertThat(moves.image().topic("late").orElseThrow().configs())
+                    .containsEntry("retention.paused", "true")
+                    .containsEntry("retention.paused.by", "operator");
+            assertThat(braid(node, "topics describe late")).doesNotContain("paused.by");
+            braid(node, "topics alter late --delete-config retention.paused");
+            assertThat(moves.image().topic("late").orElseThrow().configs()).isEmpty();
             assertThat(moves.image().topic("t").orElseThrow().configs()).doesNotContainKey("retention.paused");
             assertThat(moves.image().topic("lost").orElseThrow().configs()).containsEntry("retention.paused", "true");
         }

@@ -85,8 +85,7 @@ record RestoreRequests(RestoreNode node, RestoreDriver driver) {
                         other.spec().targetScope().overlaps(restore.spec().targetScope()))) {
             throw new InvalidRequestException("a restore of these topics is running; wait for it to finish");
         }
-        new RestoredTopics(node).resumeRetention(restore);
-        return restore;
+        return restore.with(restore.phase(), restore.progress(), new RestoredTopics(node).resumeRetention(restore));
     }
 
     /** Keeps the topics that are not replaced yet, and completes the others, whose predecessors are already deleted. */

@@ -13,6 +13,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.image.ViewImage;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.internals.Topic;
 /** Creates, configures and deletes the topics of restores, a page at a time. Blocks. */
 record RestoredTopics(RestoreNode node) {
     private static final int PAGE = 500;
+    private static final int MAX_NAMED = 10;
     private static final String PAUSED = TopicKeys.RETENTION_PAUSED.name();
 
     private interface PageAction {
@@ -207,6 +209,12 @@ record RestoredTopics(RestoreNode node) {
         configs.putAll(source.configs());
         configs.keySet().removeIf(key -> key.endsWith(".throttled.replicas"));
         configs.put(PAUSED, "true");
+        configs.remove(RetentionPause.OWNER_KEY);
+        if (recordsOwners(selection.live())
+                && !selection.spec().renames()
+                && RetentionPause.isByOperator(selection.saved(), source)) {
+            configs.put(RetentionPause.OWNER_KEY, RetentionPause.BY_OPERATOR);
+        }
         return Configs.of(configs);
     }
 
@@ -218,36 +226,57 @@ record RestoredTopics(RestoreNode node) {
     }
 
     void pauseRetention(Stream<Uuid> topicIds) throws IOException {
+        ConfigChange.Operation pause = ConfigChange.Operation.set(PAUSED, "true");
         ClusterImage image = node.image();
         alter(
                 topicIds.distinct().map(image::topic).flatMap(Optional::stream).filter(topic -> !isPaused(topic)),
-                ConfigChange.Operation.set(PAUSED, "true"));
+                recordsOwners(image)
+                        ? List.of(
+                                pause, ConfigChange.Operation.set(RetentionPause.OWNER_KEY, RetentionPause.BY_RESTORE))
+                        : List.of(pause));
     }
 
-    /** Leaves the topics of other restores paused, although they may share a refilled shard. */
-    void resumeRetention(Restore restore) throws IOException {
-        List<Restore> all = node.image().restores().all();
+    private static boolean recordsOwners(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.STAGED_RESTORES;
+    }
+
+    /** Ends only the pauses that a restore has set. Returns a description of the topics that stay paused, or "". */
+    String resumeRetention(Restore restore) throws IOException {
+        ClusterImage image = node.image();
         alter(
-                inScope(restore)
-                        .filter(topic ->
-                                all.stream().noneMatch(other -> other.id() != restore.id() && other.created(topic)))
-                        .filter(topic -> isPaused(topic)
-                                && IntStream.range(0, topic.partitionCount())
-                                        .anyMatch(partition -> restore.covers(topic, partition))),
-                ConfigChange.Operation.delete(PAUSED));
+                paused(restore).filter(topic -> !RetentionPause.isByOperator(image, topic)),
+                List.of(ConfigChange.Operation.delete(PAUSED)));
+        List<String> left =
+                paused(restore).limit(MAX_NAMED + 1).map(TopicImage::name).toList();
+        return left.isEmpty()
+                ? ""
+                : "retention stays paused in " + String.join(", ", left.subList(0, Math.min(MAX_NAMED, left.size())))
+                        + (left.size() > MAX_NAMED ? " and more topics" : "")
+                        + ", which you may have paused yourself; to resume one, run braid topics alter TOPIC --delete-config "
+                        + PAUSED;
+    }
+
+    /** Omits the topics of other restores, although they may share a refilled shard. */
+    private Stream<TopicImage> paused(Restore restore) {
+        List<Restore> all = node.image().restores().all();
+        return inScope(restore)
+                .filter(topic -> all.stream().noneMatch(other -> other.id() != restore.id() && other.created(topic)))
+                .filter(topic -> isPaused(topic)
+                        && IntStream.range(0, topic.partitionCount())
+                                .anyMatch(partition -> restore.covers(topic, partition)));
     }
 
     private static boolean isPaused(TopicImage topic) {
         return Boolean.parseBoolean(topic.configs().get(PAUSED));
     }
 
-    private void alter(Stream<TopicImage> topics, ConfigChange.Operation operation) throws IOException {
+    private void alter(Stream<TopicImage> topics, List<ConfigChange.Operation> operations) throws IOException {
         inPages(
                 topics,
                 page -> node.submit(new Command.AlterConfigs(
                         page.stream()
-                                .map(topic -> new ConfigChange(
-                                        ClusterImage.TOPIC_RESOURCE, topic.name(), false, List.of(operation)))
+                                .map(topic ->
+                                        new ConfigChange(ClusterImage.TOPIC_RESOURCE, topic.name(), false, operations))
                                 .toList(),
                         false)));
     }

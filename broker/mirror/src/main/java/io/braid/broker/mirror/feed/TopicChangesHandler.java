@@ -13,6 +13,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.CreationStamps;
 import io.braid.image.PoolClass;
 import io.braid.image.PrefixRules;
+import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,6 +85,7 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             } else if (!topic.get().internal()) {
                 Map<String, String> own = new TreeMap<>(topic.get().configs());
                 own.remove(TopicImage.PLACEMENT_EPOCH);
+                own.remove(RetentionPause.OWNER_KEY);
                 own.remove(CreationStamps.CONFIG);
                 settings.add(own);
                 entries.add(new Entry(
