@@ -314,6 +314,11 @@ public final class ClusterClient implements AutoCloseable {
         return lookups.lookUp(topic);
     }
 
+    /** Makes the prefix listeners also receive the changes under a prefix after a metadata version. */
+    public void watchPrefix(String prefix, long version) {
+        lookups.watch(prefix, version);
+    }
+
     /** Adds a listener for changes to the topics that were {@linkplain #lookUp looked up}. */
     public void addPrefixListener(PrefixListener listener) {
         state.prefixWatch().addListener(listener);

@@ -61,6 +61,11 @@ final class RouteLookups implements BrokerLink.Listener {
         return waiting.computeIfAbsent(topic, name -> new CompletableFuture<>());
     }
 
+    void watch(String prefix, long afterVersion) {
+        state.prefixWatch().cover(prefix, afterVersion);
+        alarm.now();
+    }
+
     private long minVersion() {
         return Math.max(version, state.table().version());
     }

@@ -84,7 +84,8 @@ final class Commits implements FetchLoop.CommittedSource {
                     fetcher.positions().takeUncommitted(among == null ? null : fetcher.find(among));
             Map<TopicPartition, OffsetAndMetadata> offsets = positions(taken);
             if (!offsets.isEmpty()) {
-                started.add(order.pipelined(() -> send(offsets, Matches.NONE)).whenComplete((done, failure) -> {
+                Matches ids = fetcher.ids().forCommit(fetcher.ids().of(offsets.keySet()));
+                started.add(order.pipelined(() -> send(offsets, ids)).whenComplete((done, failure) -> {
                     if (failure != null) {
                         log.debug("commit failed partitions={} cause={}", offsets.size(), failure.toString());
                         shared.change(locked -> locked.positions().uncommit(taken));
@@ -107,15 +108,21 @@ final class Commits implements FetchLoop.CommittedSource {
      *     another member will read those records again
      */
     MemberOffsets take(MemberIdentity as) {
-        Map<TopicPartition, OffsetAndMetadata> offsets =
-                shared.get(fetcher -> positions(fetcher.positions().takeUncommitted(null)));
-        scanned.take(offsets);
+        MemberOffsets taken = shared.get(fetcher -> {
+            Map<TopicPartition, OffsetAndMetadata> offsets =
+                    positions(fetcher.positions().takeUncommitted(null));
+            scanned.take(fetcher.scans(), offsets);
+            return member.signed(as, offsets)
+                    .withTopicIds(
+                            fetcher.ids().of(offsets.keySet()), fetcher.ids().version());
+        });
+        scanned.afterTake();
         if (shared.get(fetcher -> fetcher.positions().takeLost())) {
             throw new TransactionAbortableException(
                     "partitions were reassigned after records were consumed from them; abort the transaction,"
                             + " because their new owner will read those records again");
         }
-        return member.signed(as, offsets);
+        return taken;
     }
 
     /** Rewinds all partitions to their committed offsets. */

@@ -64,8 +64,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * handler cannot starve the others, but four can.
  *
  * <p><b>Truncation.</b> After a leader change, the consumer validates its position (KIP-320). If the log was truncated,
- * it rewinds to the point of divergence, or fails with {@code none()}. A re-created topic is read according to
- * {@code offsetReset}.
+ * it rewinds to the point of divergence, or fails with {@code none()}. A re-created topic is read like a newly assigned
+ * one, and no offset of the deleted topic is committed to it.
  *
  * <p><b>Membership.</b> A member that does not poll for {@code maxPollInterval} (5 min) loses its partitions and
  * rejoins on its next poll. A static member ({@code instanceId}) keeps its partitions for a session timeout after it
@@ -93,7 +93,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * and assigns the slots, which the {@code .partitions} metric counts. An uncommitted partition uses about 250 bytes,
  * and matching views are fetched by offset. {@code assignment()} and a listener's sets list their partitions on first
  * use, which blocks and costs time and memory for each topic; {@code isEmpty} and {@code toString} do not. A deleted
- * partition is revoked together with its slot. A new group with {@code latest()} locates every partition's end before
+ * partition is revoked if the listener has listed it as assigned, or if it has delivered records without automatic
+ * commits. A new group with {@code latest()} locates every partition's end before
  * delivery starts, and commits these offsets. Without automatic commits, they wait for your first commit until they
  * reach about 1.5% of the heap.
  *
@@ -272,7 +273,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         }
         int epoch = offset.leaderEpoch().orElse(AssignedPartition.NO_EPOCH);
         change(fetcher -> fetcher.positions()
-                .seek(fetcher.detach(partition, System.nanoTime()), offset.offset(), epoch, System.nanoTime()));
+                .seek(fetcher.detachToSeek(partition, System.nanoTime()), offset.offset(), epoch, System.nanoTime()));
     }
 
     /**
@@ -296,7 +297,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     private void seekBy(Collection<TopicPartition> partitions, OffsetReset reset) {
         long nowNs = System.nanoTime();
         change(fetcher -> partitions.forEach(
-                partition -> fetcher.positions().beginAt(fetcher.detach(partition, nowNs), reset, nowNs)));
+                partition -> fetcher.positions().seek(fetcher.detachToSeek(partition, nowNs), reset, nowNs)));
     }
 
     private void change(java.util.function.Consumer<Fetcher> change) {
@@ -372,7 +373,8 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /**
      * Commits the positions that have changed since their last commit, and blocks for up to {@code apiTimeout}. For a
-     * polling consumer, the positions include all records that {@link #poll} has returned.
+     * polling consumer, the positions include all records that {@link #poll} has returned. After {@link #seekToBeginning} or
+     * {@link #seekToEnd}, this method also waits for the new offsets and commits them. It skips deleted topics.
      *
      * @throws org.apache.kafka.clients.consumer.CommitFailedException if a partition now belongs to another member,
      *     which will read its records again; do not retry
@@ -386,7 +388,12 @@ public final class Consumer<K, V> implements AutoCloseable {
      */
     public void commit() {
         parts.checkMayWait();
+        boolean seeking = parts.shared.get(fetcher -> fetcher.positions().isSeeking());
         waits.await(commitAsync());
+        if (seeking) {
+            waits.seeks();
+            waits.await(commitAsync());
+        }
     }
 
     /** Like {@link #commit()}, but commits the given offsets, each of which should be the next offset to read. */
@@ -397,7 +404,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     /**
      * Like {@link #commit()}, but does not block. Commits take effect in the order of the calls. The future completes
-     * on the client's event loop.
+     * on the client's event loop. A seek whose offset is still being looked up is left to the next commit.
      */
     public CompletableFuture<Void> commitAsync() {
         parts.checkOpen();

@@ -24,6 +24,7 @@ final class ConsumerParts {
     final TopicsInUse topics;
     final PatternLoop patterns;
     final PatternListener listener = new PatternListener(this);
+    private final LostPermissions permissions = new LostPermissions(this);
     final AutoCommit autoCommit;
     final Rebalances rebalances;
     final Optional<GroupMember> member;
@@ -43,6 +44,13 @@ final class ConsumerParts {
         loop = new FetchLoop(cluster, shared, config, metrics, commits, new ScanLoop(this));
         topics = new TopicsInUse(cluster, shared, loop::renewRouting);
         autoCommit = new AutoCommit(commits, config.autoCommitInterval(), config.autoCommit() && group.isPresent());
+        shared.change(fetcher -> {
+            fetcher.ids().commitsManually = () -> group.isPresent() && !autoCommit.enabled();
+            fetcher.onVanished = () -> {
+                permissions.onVanished();
+                shared.signal();
+            };
+        });
         rebalances = new Rebalances(
                 shared,
                 commits,
@@ -80,6 +88,7 @@ final class ConsumerParts {
                             removed,
                             shared.get(Fetcher::assignment),
                             name -> member.isPresent() && member.get().subscribesTo(name)));
+            cluster.eventLoop().execute(() -> permissions.onRemoved(removed));
         }
         wakeLoop();
     }

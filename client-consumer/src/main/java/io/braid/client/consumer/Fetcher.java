@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.scan.RangeSet;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -40,7 +41,14 @@ final class Fetcher {
     private final FetchResponseHandler responses;
     private final Scans scans;
     private final ScanFetches scanFetches;
+    private final TopicIds ids;
     private RoutingTable table = RoutingTable.EMPTY;
+
+    /** Stands for the entire consumer in {@link ReadFailures}. */
+    private final AssignedPartition placeholder = new AssignedPartition(new AssignedTopic(""), -1);
+
+    /** Called when an assigned topic loses its route. */
+    Runnable onVanished = () -> {};
 
     Fetcher(FetchSettings settings, int scanThreshold) {
         received = new ReceivedChunks(settings);
@@ -52,6 +60,11 @@ final class Fetcher {
         scans = new Scans(
                 scanThreshold, assigned, positions, failures, new ScanRows(positions, received, sessions, this::route));
         scanFetches = new ScanFetches(settings, scans, received, sessions);
+        ids = new TopicIds(assigned, scans);
+    }
+
+    TopicIds ids() {
+        return ids;
     }
 
     Scans scans() {
@@ -96,9 +109,19 @@ final class Fetcher {
     void add(PartitionSet added, boolean held, long nowNs) {
         PartitionSet fresh = assigned.extend(added);
         int holds = held ? AssignedPartition.HELD_UNTIL_NOTIFIED : 0;
+        for (PartitionSet.Topic named : added.topics()) {
+            if (!named.id().equals(Uuid.ZERO_UUID)) {
+                AssignedTopic topic = assigned.use(named.name());
+                topic.pinned = true;
+                assigned.identify(topic, named.id());
+            }
+        }
         for (String name : fresh.topicNames()) {
             AssignedTopic topic = assigned.use(name);
-            table.topic(name).ifPresent(route -> assigned.identify(topic, route.id()));
+            TopicRoute route = topic.routeIn(table);
+            if (route != null) {
+                assigned.identify(topic, route.id());
+            }
             RangeSet numbers = fresh.rangesOf(name);
             if (!scans.add(topic, numbers, holds, nowNs)) {
                 numbers.stream().forEach(number -> {
@@ -122,6 +145,9 @@ final class Fetcher {
             }
         }
         scans.remove(removed);
+        removed.topicNames().stream()
+                .filter(name -> assigned.named(name) == null)
+                .forEach(ids.delivered::remove);
     }
 
     /** See {@link AssignedTopics#find}. */
@@ -144,6 +170,13 @@ final class Fetcher {
         return scan == null ? get(name) : scans.rows.detach(scan, scan.topic.keyOf(name), nowNs);
     }
 
+    /** Like {@link #detach}, for a partition whose position the application sets. */
+    AssignedPartition detachToSeek(TopicPartition name, long nowNs) {
+        AssignedPartition row = detach(name, nowNs);
+        ids.onPositioned(name);
+        return row;
+    }
+
     /** Returns the scan of a partition that has no row, or else null. */
     private Scan scanWithoutRow(TopicPartition name) {
         Scan scan = scans.of(name);
@@ -152,6 +185,7 @@ final class Fetcher {
 
     /** Returns a partition's position, or -1 while it is being looked up. */
     long position(TopicPartition name, long nowNs) {
+        ids.onPositioned(name);
         Scan scan = scanWithoutRow(name);
         if (scan == null) {
             return get(name).position;
@@ -246,12 +280,18 @@ final class Fetcher {
 
     /** Applies a new routing table. */
     void onRouting(RoutingTable newer, long nowNs) {
+        RoutingTable before = table;
         table = newer;
+        ids.onVersion(newer.version());
         for (AssignedTopic topic : assigned.topics()) {
             if (topic.scanned instanceof ScannedPattern) {
                 continue; // its rows also belong to their own topics
             }
             TopicRoute route = routeOf(topic);
+            topic.vanished = route == null && (topic.vanished || topic.routeIn(before) != null);
+            if (topic.vanished) {
+                onVanished.run();
+            }
             boolean another = route != null && !route.id().equals(topic.id) && !topic.id.equals(Uuid.ZERO_UUID);
             if (route != null && !route.id().equals(topic.id)) {
                 assigned.identify(topic, route.id());
@@ -263,7 +303,7 @@ final class Fetcher {
             for (AssignedPartition partition : topic.partitions.values()) {
                 if (another) { // the topic was recreated, so the old offsets are invalid
                     partition.leaderEpoch = AssignedPartition.NO_EPOCH;
-                    positions.beginByReset(partition, nowNs);
+                    positions.restart(partition, nowNs);
                 }
                 route(partition, nowNs);
             }
@@ -274,7 +314,7 @@ final class Fetcher {
 
     /** Returns null if there is none. A pattern learns of recreated topics from its scans, which can be ahead of the table. */
     private TopicRoute routeOf(AssignedTopic topic) {
-        TopicRoute route = table.topic(topic.name).orElse(null);
+        TopicRoute route = topic.routeIn(table);
         return route == null || scans.pattern() == null || scans.pattern().keys.identify(topic.name, route.id())
                 ? route
                 : null;
@@ -310,6 +350,7 @@ final class Fetcher {
      * @return whether the response indicates that the routing table is stale
      */
     boolean onResponse(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
+        MetadataVersionTag.of(response).ifPresent(ids::onVersion);
         return responses.onResponse(call, response, frame, nowNs);
     }
 
@@ -326,7 +367,11 @@ final class Fetcher {
      * back with {@link #finish}.
      */
     Chunk take() {
-        return received.take();
+        Chunk chunk = received.take();
+        if (chunk != null) {
+            ids.onDelivery(chunk.partition);
+        }
+        return chunk;
     }
 
     /** Hands back a chunk with an unreadable batch or record. Returns the same result as {@link #finish}. */
@@ -388,6 +433,18 @@ final class Fetcher {
             failures.put(topic.partitions.values().iterator().next(), reason);
         }
         return topic != null;
+    }
+
+    /** Queues an error that outlasts the assignment, to be reported once. */
+    void report(RuntimeException reason) {
+        failures.put(placeholder, reason);
+    }
+
+    List<String> vanishedTopics() {
+        return assigned.topics().stream()
+                .filter(topic -> topic.vanished)
+                .map(topic -> topic.name)
+                .toList();
     }
 
     /** See {@link ReadFailures#next}. */

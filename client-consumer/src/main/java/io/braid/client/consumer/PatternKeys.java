@@ -73,6 +73,17 @@ final class PatternKeys {
         return new NamedPartition(entry.topic().name, entry.topic().id, entry.partition());
     }
 
+    /** Returns zero if the id is unknown. */
+    Uuid idOf(String topic) {
+        Topic known = byName.get(topic);
+        return known == null ? Uuid.ZERO_UUID : known.id;
+    }
+
+    /** Returns a metadata version at which a topic with keys had its id. */
+    long versionOf(String topic) {
+        return byName.get(topic).version;
+    }
+
     /** Returns the partition's key, or {@link #NONE}. */
     int find(String topic, int partition) {
         Topic known = byName.get(topic);

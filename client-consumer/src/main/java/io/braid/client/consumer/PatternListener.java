@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.scan.ListMatchesRequest;
 import io.braid.protocol.scan.ListMatchesResponse;
+import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.PatternSlots;
@@ -11,17 +12,17 @@ import io.braid.protocol.scan.ScanApis;
 import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Shows the application partitions instead of {@link PatternSlots}. It lists them only when the application looks at a
  * set. Once that has happened for {@link #onAssigned}, it also announces each new partition before its first record.
- * Thread-safe.
+ * It revokes the partitions of a deleted topic if {@link TopicIds} shows that the application knows them. Thread-safe.
  */
 final class PatternListener implements RebalanceListener {
     private static final long MAX_AGE_NS = 2_000_000_000;
@@ -29,7 +30,7 @@ final class PatternListener implements RebalanceListener {
     private record Shown(PartitionSet slots, long version, long atNs, PartitionSet partitions) {}
 
     private final ConsumerParts parts;
-    private final Set<NamedPartition> announced = ConcurrentHashMap.newKeySet();
+
     private volatile boolean announces;
     private volatile RebalanceListener listener;
     private volatile Shown shown = new Shown(PartitionSet.EMPTY, 0, 0, PartitionSet.EMPTY);
@@ -52,9 +53,8 @@ final class PatternListener implements RebalanceListener {
         if (!last.slots().equals(assigned)
                 || last.version() != version()
                 || System.nanoTime() - last.atNs() > MAX_AGE_NS) {
-            last = new Shown(
-                    assigned, version(), System.nanoTime(), lazy(assigned, listed -> PartitionSet.ofNamed(listed)
-                            .withoutIds()));
+            last = new Shown(assigned, version(), System.nanoTime(), lazy(assigned, pages -> setOf(pages)
+                    .withoutIds()));
             shown = last;
         }
         return last.partitions();
@@ -65,57 +65,90 @@ final class PatternListener implements RebalanceListener {
         listener.onAssigned(
                 !isSlots(added)
                         ? added
-                        : lazy(added, listed -> {
-                            announced.addAll(listed);
+                        : lazy(added, pages -> {
+                            parts.shared.change(fetcher -> pages.forEach(page ->
+                                    page.partitions().forEach(name -> announce(fetcher, name, page.version()))));
                             announces = true;
-                            return PartitionSet.ofNamed(listed);
+                            return setOf(pages);
                         }));
     }
 
     @Override
     public void onRevoked(PartitionSet revoked) {
-        listener.onRevoked(remove(revoked));
+        remove(revoked, listener::onRevoked);
     }
 
     @Override
     public void onLost(PartitionSet lost) {
-        listener.onLost(remove(lost));
+        remove(lost, listener::onLost);
     }
 
-    private PartitionSet remove(PartitionSet removed) {
+    private void remove(PartitionSet removed, java.util.function.Consumer<PartitionSet> callback) {
         if (!isSlots(removed)) {
-            return removed;
-        }
-        if (!announces) {
-            return lazy(removed, PartitionSet::ofNamed);
+            callback.accept(removed);
+            return;
         }
         RangeSet slots = removed.rangesOf(nameOf(removed));
-        List<NamedPartition> gone =
-                announced.stream().filter(name -> slots.contains(name.slot())).toList();
-        gone.forEach(announced::remove);
-        return PartitionSet.ofNamed(gone);
+        List<NamedPartition> known =
+                parts.shared.get(fetcher -> (announces ? fetcher.ids().announced : fetcher.ids().delivered).in(slots));
+        try {
+            // A listing omits the topics that have just been deleted.
+            callback.accept(
+                    announces
+                            ? PartitionSet.ofNamed(known)
+                            : lazy(removed, pages -> setOf(pages).union(PartitionSet.ofNamed(known))));
+        } finally {
+            parts.shared.change(fetcher -> known.forEach(name -> {
+                fetcher.ids().announced.remove(name.topic(), name.partition());
+                fetcher.ids().delivered.remove(name.topic(), name.partition());
+            }));
+        }
     }
 
-    /** Returns a future that completes on the event loop once the application knows all partitions in a response. */
+    /**
+     * Revokes the known partitions of a name that has passed to another topic. Called on an application thread.
+     *
+     * @param id the name's topic at the metadata version, or zero for none
+     */
+    void revokeDeleted(String topic, Uuid id, long version) {
+        List<NamedPartition> deleted = new ArrayList<>();
+        parts.shared.change(fetcher -> {
+            TopicIds ids = fetcher.ids();
+            deleted.addAll(ids.announced.update(topic, id, version));
+            if (!deleted.isEmpty()) {
+                ids.announced.remove(topic);
+            }
+            deleted.addAll(ids.delivered.update(topic, id, version));
+            ScannedPattern pattern = fetcher.scans().pattern();
+            if (pattern != null
+                    && !deleted.isEmpty()
+                    && ids.of(topic).equals(deleted.get(0).topicId())) {
+                pattern.keys.delete(topic, version);
+            }
+        });
+        if (!deleted.isEmpty()) {
+            listener.onRevoked(PartitionSet.ofNamed(deleted));
+        }
+    }
+
+    /**
+     * Returns a future that completes on the event loop once the application knows all partitions in a response, and has
+     * released their deleted predecessors.
+     */
     CompletableFuture<Void> announce(ScanFetchResponse response) {
-        List<NamedPartition> unknown = !announces
-                ? List.of()
-                : response.results().stream()
-                        .flatMap(result -> Stream.concat(
-                                result.route().stream().map(PatternRoute::fetched),
-                                result.shards().stream()
-                                        .map(shard -> shard.batches().names())))
-                        .flatMap(matches -> matches.partitions().stream())
-                        .filter(name -> !announced.contains(name))
-                        .toList();
+        List<Matches> unknown = parts.shared.get(fetcher -> unknownIn(response, fetcher.ids()));
         if (unknown.isEmpty()) {
             return CommitOrder.done();
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
+        unknown.forEach(page -> page.partitions()
+                .forEach(name -> parts.tasks.add(() -> revokeDeleted(name.topic(), name.topicId(), page.version()))));
         parts.tasks.add(() -> {
             try {
                 List<NamedPartition> added = parts.shared.get(fetcher -> unknown.stream()
-                        .filter(name -> isRead(fetcher, name) && announced.add(name))
+                        .flatMap(page -> page.partitions().stream()
+                                .filter(name ->
+                                        announces && isRead(fetcher, name) && announce(fetcher, name, page.version())))
                         .toList());
                 if (!added.isEmpty()) {
                     listener.onAssigned(PartitionSet.ofNamed(added));
@@ -125,6 +158,34 @@ final class PatternListener implements RebalanceListener {
             }
         });
         return done.thenRunAsync(() -> {}, parts.cluster.eventLoop());
+    }
+
+    private static boolean announce(Fetcher fetcher, NamedPartition name, long version) {
+        KnownPartitions announced = fetcher.ids().announced;
+        return !announced.differs(name.topic(), name.topicId())
+                && announced.add(name.topic(), name.topicId(), name.partition(), version);
+    }
+
+    private List<Matches> unknownIn(ScanFetchResponse response, TopicIds ids) {
+        if (!announces && ids.delivered.isEmpty()) {
+            return List.of();
+        }
+        Predicate<NamedPartition> unknown =
+                name -> announces ? !ids.announced.contains(name) : ids.delivered.differs(name.topic(), name.topicId());
+        return response.results().stream()
+                .flatMap(result -> Stream.concat(
+                        result.route().stream().map(PatternRoute::fetched),
+                        result.shards().stream().map(shard -> shard.batches().names())))
+                .map(page -> new Matches(
+                        page.version(),
+                        page.partitions().stream().filter(unknown).toList()))
+                .filter(page -> !page.partitions().isEmpty())
+                .toList();
+    }
+
+    private static PartitionSet setOf(List<Matches> pages) {
+        return PartitionSet.ofNamed(
+                pages.stream().flatMap(page -> page.partitions().stream()).toList());
     }
 
     private static boolean isRead(Fetcher fetcher, NamedPartition name) {
@@ -145,25 +206,25 @@ final class PatternListener implements RebalanceListener {
                 fetcher.scans().pattern() == null ? 0 : fetcher.scans().pattern().version);
     }
 
-    private PartitionSet lazy(PartitionSet slots, Function<List<NamedPartition>, PartitionSet> result) {
+    private PartitionSet lazy(PartitionSet slots, Function<List<Matches>, PartitionSet> result) {
         String regex = PatternSlots.patternOf(nameOf(slots));
         return PartitionSet.lazy(
                 slots.size() + "/" + PatternSlots.COUNT + " of " + regex,
                 () -> result.apply(list(regex, slots.rangesOf(nameOf(slots)))));
     }
 
-    private List<NamedPartition> list(String regex, RangeSet slots) {
+    private List<Matches> list(String regex, RangeSet slots) {
         if (parts.cluster.eventLoop().inEventLoop()) {
             throw new IllegalStateException(
                     "listing the partitions of a pattern blocks and must not be done on the client's event loop");
         }
-        List<NamedPartition> all = new ArrayList<>();
+        List<Matches> all = new ArrayList<>();
         PartitionCursor from = PartitionCursor.START;
         do {
             ListMatchesResponse page = new Waits(parts)
                     .await(parts.patterns.list(
                             new ListMatchesRequest(regex, slots, from, ScanApis.MAX_LISTED), version()));
-            all.addAll(page.matches().partitions());
+            all.add(page.matches());
             from = page.next();
         } while (!from.isStart());
         return all;

@@ -2,10 +2,8 @@ package io.braid.client.consumer;
 
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.message.VendorMessage;
-import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.scan.ListMatchesRequest;
 import io.braid.protocol.scan.ListMatchesResponse;
-import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
@@ -36,6 +34,7 @@ final class PatternLoop {
     private final ConsumerParts parts;
     private final SharedFetcher shared;
     private final ScanLinks links;
+    private final PatternDeletions deletions;
     private final Set<String> routed = new HashSet<>();
     private CompletableFuture<?> refresh = CommitOrder.done();
     private CompletableFuture<?> sweep = CommitOrder.done();
@@ -48,6 +47,7 @@ final class PatternLoop {
     PatternLoop(ConsumerParts parts) {
         this.parts = parts;
         this.shared = parts.shared;
+        this.deletions = new PatternDeletions(parts);
         this.links = new ScanLinks(parts.cluster);
     }
 
@@ -59,6 +59,7 @@ final class PatternLoop {
             return Long.MAX_VALUE;
         }
         shared.change(fetcher -> poll(pattern, nowNs));
+        deletions.poll(pattern, nowNs);
         return RETRY_NS;
     }
 
@@ -184,26 +185,11 @@ final class PatternLoop {
                     && routed.contains(row.topic.name)
                     && pattern.shardOf(row.key) < 0) {
                 sweep = sweep.exceptionally(failure -> null)
-                        .thenCompose(previous -> checkExists(pattern, row.topic.name));
+                        .thenCompose(previous -> deletions.check(pattern, row.topic.name));
             }
         }
         detached.forEach(this::route);
         releaseAllBut(detached);
-    }
-
-    /** Removes the rows of a topic that has been deleted or recreated. */
-    private CompletableFuture<Void> checkExists(ScannedPattern pattern, String topic) {
-        var request = new ListMatchesRequest(
-                pattern.regex, RangeSet.range(0, PatternSlots.COUNT), new PartitionCursor(topic, 0), 1);
-        return list(request, shared.get(fetcher -> pattern.version))
-                .thenAccept(page -> shared.change(fetcher -> {
-                    if (page.matches().partitions().stream()
-                            .anyMatch(found -> found.topic().equals(topic))) {
-                        pattern.keyOf(page.matches(), 0);
-                    } else {
-                        pattern.keys.delete(topic, page.matches().version());
-                    }
-                }));
     }
 
     private void releaseAllBut(Set<String> needed) {

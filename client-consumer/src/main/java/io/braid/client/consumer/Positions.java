@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import io.braid.client.consumer.AssignedPartition.Stage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,7 @@ final class Positions {
     private final ReadFailures failures;
     private final Set<AssignedPartition> unsettled = new LinkedHashSet<>();
     private final Set<AssignedPartition> uncommitted = new LinkedHashSet<>();
+    private final Set<AssignedPartition> seeking = new HashSet<>(); // the target of their seek is being looked up
     private boolean lost; // a partition with an uncommitted position was removed
 
     Positions(
@@ -95,14 +97,30 @@ final class Positions {
 
     /** Sets the position, discarding fetched data and any failure. */
     void seek(AssignedPartition partition, long offset, int leaderEpoch, long nowNs) {
+        move(partition, offset, leaderEpoch);
+        onSought(partition);
+        sessions.place(partition, nowNs);
+    }
+
+    private void onSought(AssignedPartition partition) {
         if (partition.scanned == null) {
             uncommitted.add(partition);
             partition.onlyReset = false;
         } else {
             partition.scanned.progress.reposition(partition.key, true);
+            partition.scanned.progress.update(partition.key, partition.position, partition.positionEpoch);
         }
-        move(partition, offset, leaderEpoch);
-        sessions.place(partition, nowNs);
+    }
+
+    /** Seeks to a position that must be looked up, and includes the result in the next commit. */
+    void seek(AssignedPartition partition, OffsetReset to, long nowNs) {
+        beginAt(partition, to, nowNs);
+        seeking.add(partition);
+    }
+
+    /** Returns whether the target of a seek in an existing topic is still unknown. */
+    boolean isSeeking() {
+        return seeking.stream().anyMatch(partition -> !partition.topic.vanished);
     }
 
     /** Schedules a lookup of the position according to a reset policy. */
@@ -199,7 +217,9 @@ final class Positions {
 
     /** Includes a position that depends on the time in the next commit. Otherwise the next owner would skip records. */
     void onReset(AssignedPartition partition) {
-        if (settings.fromCommitted()
+        if (seeking.remove(partition)) {
+            onSought(partition);
+        } else if (settings.fromCommitted()
                 && partition.scanned == null
                 && partition.reset.kind() != OffsetReset.Kind.EARLIEST
                 && uncommitted.add(partition)) {
@@ -236,6 +256,7 @@ final class Positions {
 
     private void drop(AssignedPartition partition) {
         partition.generation++;
+        seeking.remove(partition);
         partition.lookupInFlight = false;
         partition.failures = 0;
         failures.forget(partition);

@@ -18,6 +18,7 @@ import org.agrona.collections.IntArrayList;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
@@ -47,7 +48,7 @@ final class ScanCommits {
     private volatile long entriesAfterCommit;
     private volatile boolean hasCommitted;
 
-    /** @param sender commits offsets, given the ids of any topics that have no route; called on the event loop */
+    /** @param sender commits offsets, given the ids of their topics; called on the event loop */
     ScanCommits(
             ConsumerParts parts,
             CommitOrder order,
@@ -114,6 +115,7 @@ final class ScanCommits {
 
     private CompletableFuture<Void> commitPages(ScannedTopic topic, ProgressTable.Snapshot changed, boolean paced) {
         Matches names = topic.matches(Arrays.stream(changed.partitions));
+        Matches own = shared.get(fetcher -> fetcher.ids().forCommit(Map.of(topic.assigned.name, topic.assigned.id)));
         int last = Math.max(0, changed.size() - (paced ? PACED_PAGE : PAGE));
         long pacedUntilNs = System.nanoTime() + (paced ? PACED_NS : 0);
         return order.pipelined(
@@ -121,12 +123,12 @@ final class ScanCommits {
                             shared.change(fetcher -> topic.submit(changed));
                             return points.removeRewound()
                                     .thenCompose(nothing -> sendPages(
-                                            (from, to) -> sendPage(topic, changed, names, from, to),
+                                            (from, to) -> sendPage(topic, changed, own, names, from, to),
                                             0,
                                             last,
                                             pacedUntilNs));
                         },
-                        () -> sendPage(topic, changed, names, last, changed.size()))
+                        () -> sendPage(topic, changed, own, names, last, changed.size()))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         shared.change(
@@ -149,8 +151,9 @@ final class ScanCommits {
                         next -> parts.cluster.eventLoop().schedule(next, paced ? PAUSE_MS : 0, TimeUnit.MILLISECONDS));
     }
 
+    /** @param own the id that the topic had when the positions were taken; a pattern has {@code names} instead */
     private CompletableFuture<Void> sendPage(
-            ScannedTopic topic, ProgressTable.Snapshot changed, Matches names, int from, int to) {
+            ScannedTopic topic, ProgressTable.Snapshot changed, Matches own, Matches names, int from, int to) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
         for (int i = from; i < to; i++) {
             NamedPartition name =
@@ -162,14 +165,16 @@ final class ScanCommits {
                     Commits.offset(changed.offsets[i], changed.epochs[i]));
         }
         Matches ids = names.partitions().isEmpty()
-                ? names
+                ? own
                 : new Matches(names.version(), names.partitions().subList(from, to));
         return send(
                 offsets,
                 ids,
                 Set.of(topic),
                 () -> shared.change(fetcher -> {
-                    for (int i = from; i < to; i++) {
+                    boolean same =
+                            topic.assigned.id.equals(own.partitions().get(0).topicId());
+                    for (int i = from; same && i < to; i++) {
                         if (topic.scanOf(changed.partitions[i]) != null) {
                             topic.progress.confirm(changed.partitions[i], changed.offsets[i]);
                         }
@@ -177,21 +182,21 @@ final class ScanCommits {
                 }));
     }
 
-    /** Adds the changed positions to the offsets of a transaction. Blocks only if one of them is lower than before. */
-    void take(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    /** Adds the changed positions to the offsets of a transaction. Requires the fetcher's lock. */
+    void take(Scans scans, Map<TopicPartition, OffsetAndMetadata> offsets) {
         starts.disable();
-        boolean rewound = shared.get(fetcher -> {
-            for (ScannedTopic topic : fetcher.scans().topics()) {
-                ProgressTable.Snapshot changed = topic.takeChanged(partition -> true);
-                topic.submit(changed);
-                for (int i = 0; i < changed.size(); i++) {
-                    offsets.put(
-                            topic.name(changed.partitions[i]), Commits.offset(changed.offsets[i], changed.epochs[i]));
-                }
+        for (ScannedTopic topic : scans.topics()) {
+            ProgressTable.Snapshot changed = topic.takeChanged(partition -> true);
+            topic.submit(changed);
+            for (int i = 0; i < changed.size(); i++) {
+                offsets.put(topic.name(changed.partitions[i]), Commits.offset(changed.offsets[i], changed.epochs[i]));
             }
-            return fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound);
-        });
-        if (rewound) {
+        }
+    }
+
+    /** Updates the resume points for a transaction. Blocks only if one of its offsets is lower than before. */
+    void afterTake() {
+        if (shared.get(fetcher -> fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound))) {
             parts.checkMayWait();
             try {
                 new Waits(parts).await(order.exclusively(points::removeRewound));
@@ -207,38 +212,39 @@ final class ScanCommits {
 
     /** Commits the given offsets, of which any number may belong to scanned partitions. */
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        Map<ScannedTopic, IntArrayList> scanned = new HashMap<>();
-        Matches ids = shared.get(fetcher -> {
-            scanned.putAll(keysOf(offsets));
-            ScannedPattern pattern = fetcher.scans().pattern();
-            return scanned.containsKey(pattern)
-                    ? pattern.matches(scanned.get(pattern).intStream())
-                    : Matches.NONE;
-        });
+        return shared.get(fetcher -> commit(fetcher.ids().resolve(offsets), fetcher.ids()));
+    }
+
+    private CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets, TopicIds topicIds) {
+        Map<String, Uuid> known = topicIds.of(offsets.keySet());
+        Matches ids = topicIds.forCommit(known);
+        Map<ScannedTopic, IntArrayList> scanned = keysOf(offsets, known);
         if (scanned.isEmpty()) {
             return order.pipelined(() -> sender.apply(offsets, ids));
         }
         // An earlier checkpoint can release the keys before this operation starts.
         CompletableFuture<Void> result = order.pipelined(
-                () -> CompletableFuture.allOf(keysOf(offsets).entrySet().stream()
+                () -> CompletableFuture.allOf(keysOf(offsets, known).entrySet().stream()
                                 .map(entry -> pin(entry.getKey(), entry.getValue()))
                                 .toArray(CompletableFuture[]::new))
                         .thenCompose(nothing -> {
-                            forEachScanned(offsets, ScannedTopic::submit);
+                            forEachScanned(offsets, known, ScannedTopic::submit);
                             return points.removeRewound();
                         }),
                 () -> send(
                         offsets,
                         ids,
                         scanned.keySet(),
-                        () -> forEachScanned(offsets, (topic, key, offset) -> topic.progress.confirm(key, offset))));
+                        () -> forEachScanned(
+                                offsets, known, (topic, key, offset) -> topic.progress.confirm(key, offset))));
         afterCommit(false);
         return result;
     }
 
-    private Map<ScannedTopic, IntArrayList> keysOf(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    private Map<ScannedTopic, IntArrayList> keysOf(
+            Map<TopicPartition, OffsetAndMetadata> offsets, Map<String, Uuid> known) {
         Map<ScannedTopic, IntArrayList> keys = new HashMap<>();
-        forEachScanned(offsets, (topic, key, offset) -> keys.computeIfAbsent(topic, any -> new IntArrayList())
+        forEachScanned(offsets, known, (topic, key, offset) -> keys.computeIfAbsent(topic, any -> new IntArrayList())
                 .addInt(key));
         return keys;
     }
@@ -278,10 +284,14 @@ final class ScanCommits {
         void visit(ScannedTopic topic, int partition, long offset);
     }
 
-    private void forEachScanned(Map<TopicPartition, OffsetAndMetadata> offsets, OffsetVisitor visitor) {
+    /** Skips the topics that no longer have the ids that were known when the commit started. */
+    private void forEachScanned(
+            Map<TopicPartition, OffsetAndMetadata> offsets, Map<String, Uuid> known, OffsetVisitor visitor) {
         shared.change(fetcher -> offsets.forEach((name, at) -> {
             Scan scan = fetcher.scans().of(name);
-            if (scan != null) {
+            fetcher.ids().restoreKey(name);
+            Uuid id = fetcher.ids().of(name.topic());
+            if (scan != null && (id.equals(Uuid.ZERO_UUID) || id.equals(known.getOrDefault(name.topic(), id)))) {
                 visitor.visit(scan.topic, scan.topic.keyOf(name), at.offset());
             }
         }));

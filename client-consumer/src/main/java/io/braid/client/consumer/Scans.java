@@ -265,7 +265,7 @@ final class Scans {
             pattern.onRouting(table);
             return;
         }
-        TopicRoute route = table.topic(topic.assigned.name).orElse(null);
+        TopicRoute route = topic.assigned.routeIn(table);
         if (route instanceof PlacedTopic placed && threshold != Integer.MAX_VALUE) {
             topic.route = placed;
             topic.placeholder.stage = AssignedPartition.Stage.READY;

@@ -2,11 +2,13 @@ package io.braid.client.consumer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.network.Failures;
+import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.scan.PatternSlots;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 
 /** Keeps the topics of assigned partitions in the routing table. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
@@ -34,7 +36,7 @@ final class TopicsInUse {
         cluster.use(topic).whenComplete((route, failure) -> {
             if (failure == null) {
                 renewRouting.run(); // if the topic was already in the table, no update will follow
-                if (partitions.rangesOf(topic).end() > route.partitionCount()) {
+                if (partitions.rangesOf(topic).end() > route.partitionCount() || isAnother(route)) {
                     awaitPartitions(topic);
                 }
             } else if (Failures.cause(failure) instanceof RuntimeException reason) {
@@ -46,6 +48,11 @@ final class TopicsInUse {
                 }
             }
         });
+    }
+
+    private boolean isAnother(TopicRoute route) {
+        Uuid assigned = shared.get(fetcher -> fetcher.ids().of(route.name()));
+        return !assigned.equals(Uuid.ZERO_UUID) && !assigned.equals(route.id());
     }
 
     /** Refreshes a route that lacks assigned partitions. No request names them, so no error would trigger a refresh. */

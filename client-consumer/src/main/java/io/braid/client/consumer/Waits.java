@@ -38,6 +38,26 @@ final class Waits {
         }
     }
 
+    /** Waits until the targets of all seeks are known. */
+    void seeks() {
+        long endNs = System.nanoTime() + limit.toNanos();
+        try {
+            for (long seen = parts.shared.signals();
+                    parts.shared.get(fetcher -> fetcher.positions().isSeeking());
+                    seen = parts.shared.signals()) {
+                long leftNs = endNs - System.nanoTime();
+                if (leftNs <= 0) {
+                    throw new TimeoutException("the target of a seek is not known after " + limit.toMillis()
+                            + " ms, so it was not committed; commit again");
+                }
+                parts.shared.await(seen, leftNs);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptException(e);
+        }
+    }
+
     /** Waits until the position is known. Throws a pending read error of any partition. */
     long position(TopicPartition partition) {
         long endNs = System.nanoTime() + limit.toNanos();

@@ -582,6 +582,8 @@ final class Accumulator {
                 concerned[0] = true;
                 if (now != null) {
                     topic.route(now);
+                } else {
+                    topic.missing = true;
                 }
             }
         });
@@ -590,6 +592,15 @@ final class Accumulator {
             pending.partitions().forEach(this::followLeader);
         }
         lanes.keepOnly(table.brokers().keySet(), space);
+    }
+
+    /** Returns the topics that have batches, but no longer a route. */
+    List<String> missingTopics() {
+        return pending.partitions().stream()
+                .filter(state -> state.topic.missing)
+                .map(state -> state.topic.name)
+                .distinct()
+                .toList();
     }
 
     private void followLeader(PartitionState state) {

@@ -58,9 +58,12 @@ final class TopicRoutes implements PrefixListener {
         this.maxAgeS = cluster.config().metadataMaxAge().toSeconds();
     }
 
-    /** Returns a known topic, or null. */
+    /** Returns a known topic, or null. A deleted topic is unknown, so the next send fetches and may create it. */
     TopicState find(String name) {
         TopicState topic = tracked.get(name);
+        if (topic != null && topic.missing) {
+            return null;
+        }
         return topic != null
                 ? topic
                 : shared.call(accumulator -> accumulator.topics().findPacked(name, nowS(), maxAgeS, this::onAged));
@@ -74,7 +77,7 @@ final class TopicRoutes implements PrefixListener {
         }
         CompletableFuture<TopicState> result = fetching.get(name);
         if (result == null) {
-            result = tracked.size() + fetching.size() < WatchApi.MAX_TOPICS
+            result = tracked.size() + fetching.size() < WatchApi.MAX_TOPICS || tracked.containsKey(name)
                     ? use(name)
                     : lookUp(name).thenCompose(found -> found.filter(PackedTopics::accepts)
                             .map(route -> CompletableFuture.completedFuture(pack(route)))
@@ -100,7 +103,11 @@ final class TopicRoutes implements PrefixListener {
     private CompletableFuture<TopicState> use(String name) {
         return cluster.use(name).thenApply(route -> {
             if (tracked.size() < WatchApi.MAX_TOPICS || tracked.containsKey(name) || !PackedTopics.accepts(route)) {
-                return track(route);
+                TopicState topic = track(route);
+                if (topic.missing) {
+                    topic.route(route); // The waiting send continues before the sender receives the table.
+                }
+                return topic;
             }
             cluster.release(name);
             return pack(route);
@@ -154,12 +161,10 @@ final class TopicRoutes implements PrefixListener {
 
     // ---- refreshing
 
-    /** Refreshes the packed topics that have batches, because one of their routes may be stale. */
+    /** Refreshes the packed and missing topics that have batches, because one of their routes may be stale. */
     void onRoutingError() {
-        if (anyPacked) {
-            stale = true;
-            scheduleRefresh();
-        }
+        stale = true;
+        scheduleRefresh();
     }
 
     @Override
@@ -196,6 +201,7 @@ final class TopicRoutes implements PrefixListener {
     private void refresh() {
         if (stale) {
             stale = false;
+            shared.call(Accumulator::missingTopics).forEach(this::fetch);
             aged.addAll(shared.call(accumulator -> accumulator.topics().activeNames()));
         }
         for (String name : List.copyOf(aged)) {
@@ -211,7 +217,7 @@ final class TopicRoutes implements PrefixListener {
         });
     }
 
-    /** A topic that was not found keeps its route, so that the broker reports the reason to its next batch. */
+    /** A missing topic keeps its route, so that the broker reports the reason. A batch for it requests its creation. */
     private void onRefreshed(String name, Optional<PlacedTopic> found) {
         if (found.filter(PackedTopics::accepts).isPresent()) {
             pack(found.get());
@@ -219,6 +225,11 @@ final class TopicRoutes implements PrefixListener {
             track(found.get());
         } else if (!cluster.watching()) {
             use(name); // the client has fallen back to a listener without the watch
+        } else if (!fetching.containsKey(name)
+                && shared.call(accumulator -> accumulator.topics().isActive(name))) {
+            CompletableFuture<TopicState> created = use(name);
+            fetching.put(name, created);
+            created.whenComplete((topic, failure) -> fetching.remove(name));
         }
     }
 

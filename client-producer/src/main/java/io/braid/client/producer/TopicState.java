@@ -20,6 +20,9 @@ final class TopicState {
     /** Null until the topic is evicted. Called if a thread that found the topic before then appends to it. */
     Consumer<TopicRoute> onLateAppend;
 
+    /** Whether the routing table has lost the topic, so that the route is obsolete. */
+    volatile boolean missing;
+
     private volatile TopicRoute route;
     private int stickyPartition = -1;
     private int stickyRoom;
@@ -37,6 +40,7 @@ final class TopicState {
 
     void route(TopicRoute newer) {
         route = newer;
+        missing = false;
     }
 
     /**

@@ -152,6 +152,10 @@ final class TopicStates {
         validFromS = nowS + 1L;
     }
 
+    boolean isActive(String name) {
+        return active.containsKey(name);
+    }
+
     List<String> activeNames() {
         return List.copyOf(active.keySet());
     }

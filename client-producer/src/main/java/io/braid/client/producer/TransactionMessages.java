@@ -1,10 +1,15 @@
 package io.braid.client.producer;
 
 import io.braid.client.MemberOffsets;
+import io.braid.protocol.MetadataVersionTag;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -20,6 +25,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Builds the requests for one transactional id and interprets their responses. Immutable. */
 final class TransactionMessages {
+    static final int FIRST_OFFSETS_WITH_IDS = 6;
+
     private static final int NO_EPOCH = -1;
 
     private final String transactionalId;
@@ -87,16 +94,23 @@ final class TransactionMessages {
                 .setGroupId(group);
     }
 
-    ApiMessage offsets(ProducerIdentity as, MemberOffsets read) {
+    ApiMessage offsets(ProducerIdentity as, MemberOffsets read, List<TopicPartition> partitions, short version) {
         Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
-        read.offsets().forEach((partition, offset) -> topics.computeIfAbsent(
-                        partition.topic(), name -> new TxnOffsetCommitRequestTopic().setName(name))
-                .partitions()
-                .add(new TxnOffsetCommitRequestPartition()
-                        .setPartitionIndex(partition.partition())
-                        .setCommittedOffset(offset.offset())
-                        .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(NO_EPOCH))
-                        .setCommittedMetadata(offset.metadata())));
+        for (TopicPartition partition : partitions) {
+            OffsetAndMetadata offset = read.offsets().get(partition);
+            topics.computeIfAbsent(
+                            partition.topic(),
+                            name -> version >= FIRST_OFFSETS_WITH_IDS
+                                    ? new TxnOffsetCommitRequestTopic()
+                                            .setTopicId(read.topicIds().get(name))
+                                    : new TxnOffsetCommitRequestTopic().setName(name))
+                    .partitions()
+                    .add(new TxnOffsetCommitRequestPartition()
+                            .setPartitionIndex(partition.partition())
+                            .setCommittedOffset(offset.offset())
+                            .setCommittedLeaderEpoch(offset.leaderEpoch().orElse(NO_EPOCH))
+                            .setCommittedMetadata(offset.metadata()));
+        }
         return new TxnOffsetCommitRequestData()
                 .setTransactionalId(transactionalId)
                 .setProducerId(as.id())
@@ -108,13 +122,32 @@ final class TransactionMessages {
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
-    static Errors offsetCommitError(ApiMessage reply) {
-        TxnOffsetCommitResponseData response = (TxnOffsetCommitResponseData) reply;
-        return response.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .map(partition -> Errors.forCode(partition.errorCode()))
-                .filter(error -> error != Errors.NONE)
+    /**
+     * Returns the first error for offsets whose topics are known to have existed. It ignores a topic that the coordinator
+     * shows to be deleted. Without that evidence, the transaction must abort, because retries would wait for a deleted
+     * topic or reach its successor.
+     */
+    static Errors offsetCommitError(ApiMessage reply, long createdByVersion) {
+        OptionalLong version = MetadataVersionTag.of(reply);
+        boolean deleted = version.isPresent() && version.getAsLong() >= createdByVersion;
+        Errors first = offsetErrors(reply)
+                .filter(error -> !deleted || error != Errors.UNKNOWN_TOPIC_ID)
                 .findFirst()
                 .orElse(Errors.NONE);
+        return version.isEmpty() && (first == Errors.UNKNOWN_TOPIC_ID || first == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                ? Errors.TRANSACTION_ABORTABLE
+                : first;
+    }
+
+    static Errors offsetCommitError(ApiMessage reply) {
+        return offsetErrors(reply).findFirst().orElse(Errors.NONE);
+    }
+
+    private static Stream<Errors> offsetErrors(ApiMessage reply) {
+        return ((TxnOffsetCommitResponseData) reply)
+                .topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .map(partition -> Errors.forCode(partition.errorCode()))
+                        .filter(error -> error != Errors.NONE);
     }
 }

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,17 +200,19 @@ final class Transactions implements BatchScope {
         offsets++;
         CompletableFuture<Void> known = epochs ? CompletableFuture.completedFuture(null) : addGroup(read.groupId());
         CompletableFuture<Void> done = new CompletableFuture<>();
-        known.thenCompose(any -> commitOffsets(read)).whenComplete((any, failed) -> {
-            offsets--;
-            if (failed == null) {
-                done.complete(null);
-            } else {
-                forgetGroup();
-                onFailure(exception(failed));
-                done.completeExceptionally(fatal.or(() -> failure).orElseGet(() -> exception(failed)));
-            }
-            sender.wake();
-        });
+        known.thenCompose(any -> commitOffsets(read, true))
+                .thenCompose(any -> commitOffsets(read, false))
+                .whenComplete((any, failed) -> {
+                    offsets--;
+                    if (failed == null) {
+                        done.complete(null);
+                    } else {
+                        forgetGroup();
+                        onFailure(exception(failed));
+                        done.completeExceptionally(fatal.or(() -> failure).orElseGet(() -> exception(failed)));
+                    }
+                    sender.wake();
+                });
         return done;
     }
 
@@ -221,17 +226,28 @@ final class Transactions implements BatchScope {
                 .thenAccept(response -> check(Errors.forCode(((AddOffsetsToTxnResponseData) response).errorCode())));
     }
 
-    private CompletableFuture<Void> commitOffsets(MemberOffsets read) {
+    /** Commits the offsets of the topics with ids, or of the other topics. One request cannot have both. */
+    private CompletableFuture<Void> commitOffsets(MemberOffsets read, boolean withIds) {
+        List<TopicPartition> partitions = read.offsets().keySet().stream()
+                .filter(partition -> read.topicIds().containsKey(partition.topic()) == withIds)
+                .toList();
+        if (partitions.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         if (aborting()) {
             return CompletableFuture.failedFuture(new ApiException("the transaction was aborted"));
         }
+        int highest = withIds ? TransactionMessages.FIRST_OFFSETS_WITH_IDS : OFFSETS_VERSIONS;
+        Function<ApiMessage, Errors> error = withIds
+                ? response -> TransactionMessages.offsetCommitError(response, read.metadataVersion())
+                : TransactionMessages::offsetCommitError;
         return callsTo(read.groupId())
                 .submit(
                         ApiKeys.TXN_OFFSET_COMMIT,
-                        epochs ? OFFSETS_VERSIONS : FIRST_PROTOCOL_OFFSETS,
-                        version -> messages.offsets(identity, read),
-                        TransactionMessages::offsetCommitError)
-                .thenAccept(response -> check(TransactionMessages.offsetCommitError(response)));
+                        epochs ? highest : FIRST_PROTOCOL_OFFSETS,
+                        version -> messages.offsets(identity, read, partitions, version),
+                        error)
+                .thenAccept(response -> check(error.apply(response)));
     }
 
     private CoordinatorCalls callsTo(String groupId) {

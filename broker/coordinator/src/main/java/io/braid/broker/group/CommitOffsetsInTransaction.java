@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
+import io.braid.protocol.MetadataVersionTag;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -100,6 +101,13 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
         for (TxnOffsetCommitRequestTopic requested : request().topics()) {
             boolean byId = from.version() >= TOPIC_IDS_VERSION;
             Optional<TopicImage> topic = topic(context, requested);
+            if (byId
+                    && topic.isEmpty()
+                    && groupError == Errors.NONE
+                    && response.unknownTaggedFields().isEmpty()) {
+                // Lets the producer skip a deleted topic. A fenced member must abort instead.
+                MetadataVersionTag.add(response, context.image().version());
+            }
             TxnOffsetCommitResponseTopic result =
                     new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
             for (TxnOffsetCommitRequestPartition partition : requested.partitions()) {

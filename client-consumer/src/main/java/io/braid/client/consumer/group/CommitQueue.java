@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -47,7 +48,7 @@ final class CommitQueue {
      * An offset to commit.
      *
      * @param commits the commits that are waiting for this offset or a newer one
-     * @param topicId null unless the caller has provided it
+     * @param topicId null if it is unknown
      * @param version a metadata version by which that topic had been created
      */
     private record Entry(OffsetAndMetadata offset, List<Commit> commits, Uuid topicId, long version) {
@@ -63,10 +64,15 @@ final class CommitQueue {
 
     /** Queues a commit after all earlier ones. */
     Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, long deadlineNs) {
-        return add(offsets, Matches.NONE, deadlineNs);
+        return add(offsets, Matches.NONE, topic -> null, deadlineNs);
     }
 
-    Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, Matches named, long deadlineNs) {
+    /** @param routed returns the current id of a topic that is not named, or null. Retries keep that id */
+    Commit add(
+            Map<TopicPartition, OffsetAndMetadata> offsets,
+            Matches named,
+            Function<String, Uuid> routed,
+            long deadlineNs) {
         Map<String, Uuid> ids = new HashMap<>();
         named.partitions().stream()
                 .filter(name -> !name.topicId().equals(Uuid.ZERO_UUID))
@@ -81,7 +87,9 @@ final class CommitQueue {
             Entry before = waiting.remove(partition);
             List<Commit> commits = new ArrayList<>(before == null ? List.of() : before.commits());
             commits.add(commit);
-            waiting.put(partition, new Entry(offset, commits, ids.get(partition.topic()), named.version()));
+            waiting.put(
+                    partition,
+                    new Entry(offset, commits, ids.computeIfAbsent(partition.topic(), routed), named.version()));
         });
         return commit;
     }
@@ -134,10 +142,10 @@ final class CommitQueue {
         return idsInFlight;
     }
 
-    /** Returns whether a topic that the coordinator does not know at a metadata version has been deleted. */
-    boolean isDeleted(TopicPartition partition, long version) {
+    /** Returns whether a topic that the coordinator does not know at a metadata version had been created by then. */
+    boolean wasCreatedBy(TopicPartition partition, long version) {
         Entry entry = inFlight.get(partition);
-        return entry != null && entry.topicId() != null && entry.version() <= version;
+        return entry != null && entry.version() <= version;
     }
 
     /** Returns the time of the next send or expiry, or {@code Long.MAX_VALUE} if there is none. */

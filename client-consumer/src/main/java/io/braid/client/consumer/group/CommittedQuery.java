@@ -21,7 +21,7 @@ final class CommittedQuery {
 
     final long deadlineNs;
 
-    /** The ids of topics that have no route. Such a topic has no offsets if the coordinator does not know it. */
+    /** The ids of the topics that the caller has identified. */
     final Map<String, Uuid> ids = new HashMap<>();
 
     private final List<TopicPartition> left;
@@ -65,8 +65,7 @@ final class CommittedQuery {
         for (TopicPartition partition : piece) {
             OffsetMessages.Fetched one = response.getOrDefault(
                     partition, new OffsetMessages.Fetched(Errors.UNKNOWN_SERVER_ERROR, Optional.empty()));
-            if (one.error() == Errors.NONE
-                    || (one.error() == Errors.UNKNOWN_TOPIC_ID && ids.containsKey(partition.topic()))) {
+            if (one.error() == Errors.NONE) {
                 one.offset().ifPresent(offset -> found.put(partition, offset));
             } else if (isRetriable(one.error())) {
                 again = true;

@@ -184,6 +184,11 @@ public final class GroupMember {
         return subscription.topics().contains(topic);
     }
 
+    /** Returns whether the subscription is a pattern. Must be called on the event loop. */
+    public boolean subscribesToPattern() {
+        return subscription.expression().isPresent();
+    }
+
     private void subscribe(Subscription next) {
         Set<String> former = new HashSet<>(subscription.topics());
         subscription = next;
@@ -229,7 +234,7 @@ public final class GroupMember {
         return commit(commit, Matches.NONE);
     }
 
-    /** Like {@link #commit(Map)}, with the ids of topics that have no route. Skips those that have been deleted. */
+    /** Like {@link #commit(Map)}, with the ids of the topics that the offsets belong to. Skips deleted topics. */
     public CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> commit, Matches ids) {
         Optional<RuntimeException> rejection = commitRejection(commit.keySet());
         return rejection.isPresent() ? CompletableFuture.failedFuture(rejection.get()) : offsets.commit(commit, ids);
@@ -271,10 +276,7 @@ public final class GroupMember {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the member has left group " + config.groupId()));
         }
-        return offsets.committed(
-                partitions,
-                stable,
-                membership.map(Membership::owned).filter(Ownership::isSlots).isPresent());
+        return offsets.committed(partitions, stable);
     }
 
     /** Returns a future that completes normally when all commits made so far have finished. */

@@ -79,7 +79,8 @@ final class GroupOffsets {
     }
 
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets, Matches ids) {
-        Commit commit = commits.add(offsets, ids, deadlineNs());
+        Commit commit =
+                commits.add(offsets, ids, topic -> id(topic).equals(Uuid.ZERO_UUID) ? null : id(topic), deadlineNs());
         CompletableFuture<Void> future = new CompletableFuture<>();
         if (commit.done()) {
             future.complete(null);
@@ -101,12 +102,11 @@ final class GroupOffsets {
         return CompletableFuture.allOf(open).handle((nothing, failure) -> null);
     }
 
-    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
-            PartitionSet partitions, boolean stable, boolean byOwnIds) {
+    CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(PartitionSet partitions, boolean stable) {
         Query query = new Query(new CommittedQuery(partitions, deadlineNs()), stable, new CompletableFuture<>());
-        if (byOwnIds) {
-            partitions.topics().forEach(topic -> query.query().ids.put(topic.name(), topic.id()));
-        }
+        partitions.topics().stream()
+                .filter(topic -> !topic.id().equals(Uuid.ZERO_UUID))
+                .forEach(topic -> query.query().ids.put(topic.name(), topic.id()));
         flushed().thenRun(() -> {
             queries.add(query);
             wake.run();
@@ -134,7 +134,10 @@ final class GroupOffsets {
                     if (movedAway(response.error())) {
                         coordinator.moved();
                     }
-                    response.error().maybeThrow();
+                    // The points of a deleted topic need no replacement.
+                    if (!request.replace() || response.error() != Errors.UNKNOWN_TOPIC_ID) {
+                        response.error().maybeThrow();
+                    }
                     return response;
                 });
     }
@@ -202,6 +205,13 @@ final class GroupOffsets {
             Function<String, Uuid> ids = ids(commits.idsInFlight());
             short version = link.versions().version(ApiKeys.OFFSET_COMMIT, limit(COMMIT_VERSIONS, batch.keySet(), ids));
             OffsetMessages messages = new OffsetMessages(config.groupId(), version, ids);
+            Map<TopicPartition, Errors> outcomes = new HashMap<>();
+            if (version < OffsetMessages.FIRST_VERSION_WITH_IDS) { // A name would reach the re-created topic.
+                batch.keySet().stream()
+                        .filter(partition -> isReplaced(partition.topic(), ids.apply(partition.topic())))
+                        .forEach(partition -> outcomes.put(partition, Errors.NONE));
+                outcomes.keySet().forEach(batch::remove);
+            }
             ApiMessage request = messages.commit(member, config.instanceId(), batch);
             link.send(
                             ApiKeys.OFFSET_COMMIT.id,
@@ -213,9 +223,12 @@ final class GroupOffsets {
                         if (failure != null) {
                             commits.onNoResponse(nowNs);
                         } else {
-                            Map<TopicPartition, Errors> outcomes =
-                                    messages.committed((OffsetCommitResponseData) response);
-                            MetadataVersionTag.of(response).ifPresent(at -> skipDeleted(outcomes, at));
+                            outcomes.putAll(messages.committed((OffsetCommitResponseData) response));
+                            skipDeleted(
+                                    outcomes,
+                                    MetadataVersionTag.of(response).orElse(Long.MAX_VALUE),
+                                    version < OffsetMessages.FIRST_VERSION_WITH_IDS,
+                                    isMember);
                             onCommitted(outcomes, isMember, nowNs);
                         }
                         completeCommits();
@@ -227,9 +240,38 @@ final class GroupOffsets {
         }
     }
 
-    private void skipDeleted(Map<TopicPartition, Errors> outcomes, long version) {
-        outcomes.replaceAll((partition, error) ->
-                error == Errors.UNKNOWN_TOPIC_ID && commits.isDeleted(partition, version) ? Errors.NONE : error);
+    private void skipDeleted(Map<TopicPartition, Errors> outcomes, long version, boolean byName, boolean isMember) {
+        outcomes.replaceAll((partition, error) -> {
+            Uuid id = commits.idsInFlight().get(partition.topic());
+            // Without an id, only an assignment shows that the topic has existed.
+            boolean unknown =
+                    (error == Errors.UNKNOWN_TOPIC_ID || (byName && error == Errors.UNKNOWN_TOPIC_OR_PARTITION))
+                            && (id != null || isMember);
+            return unknown && isUnrouted(partition.topic(), id) && commits.wasCreatedBy(partition, version)
+                    ? Errors.NONE
+                    : error;
+        });
+    }
+
+    /**
+     * Returns whether the routing table also lacks a topic that the coordinator does not know. Otherwise one of them is
+     * stale, so this method refreshes the table.
+     *
+     * @param id null for any topic with the name
+     */
+    private boolean isUnrouted(String topic, Uuid id) {
+        boolean routed = cluster.routing()
+                .topic(topic)
+                .filter(route -> id == null || route.id().equals(id))
+                .isPresent();
+        if (routed) {
+            cluster.refresh();
+        }
+        return !routed;
+    }
+
+    private boolean isReplaced(String topic, Uuid id) {
+        return !id(topic).equals(Uuid.ZERO_UUID) && !id(topic).equals(id);
     }
 
     private void onCommitted(Map<TopicPartition, Errors> outcomes, boolean isMember, long nowNs) {
@@ -286,8 +328,13 @@ final class GroupOffsets {
     private void onFetched(
             Query query, List<TopicPartition> piece, OffsetMessages messages, OffsetFetchResponseData response) {
         Errors groupError = messages.fetchError(response);
-        boolean again = query.query()
-                .onFound(piece, groupError, groupError == Errors.NONE ? messages.fetched(response) : Map.of());
+        Map<TopicPartition, OffsetMessages.Fetched> found =
+                groupError == Errors.NONE ? messages.fetched(response) : new HashMap<>();
+        found.replaceAll((partition, one) -> one.error() == Errors.UNKNOWN_TOPIC_ID
+                        && isUnrouted(partition.topic(), query.query().ids.get(partition.topic()))
+                ? new OffsetMessages.Fetched(Errors.NONE, Optional.empty())
+                : one);
+        boolean again = query.query().onFound(piece, groupError, found);
         if (movedAway(groupError)) {
             coordinator.moved();
         }
@@ -327,7 +374,7 @@ final class GroupOffsets {
     }
 
     private Function<String, Uuid> ids(Map<String, Uuid> provided) {
-        return provided.isEmpty() ? this::id : provided::get;
+        return topic -> provided.containsKey(topic) ? provided.get(topic) : id(topic);
     }
 
     private Uuid id(String topic) {

@@ -50,6 +50,9 @@ final class ServerAssignedMembership extends MembershipLife {
     private Subscription sentSubscription = Subscription.NONE;
     private PartitionSet sentOwned = PartitionSet.EMPTY;
 
+    /** Whether the coordinator may be waiting for the release of partitions that this member never took. */
+    private boolean mustReport;
+
     private boolean inFlight;
     private boolean urgent;
     private long nextHeartbeatNs;
@@ -147,7 +150,8 @@ final class ServerAssignedMembership extends MembershipLife {
             sentSubscription = subscription;
         }
         PartitionSet owned = ownership.owned();
-        if (all || (!ownership.revoking() && !owned.equals(sentOwned))) {
+        if (all || (!ownership.revoking() && (mustReport || !owned.equals(sentOwned)))) {
+            mustReport = false;
             wire.report(request, epoch == JOIN_EPOCH ? PartitionSet.EMPTY : owned);
             sentOwned = owned;
         }
@@ -217,12 +221,19 @@ final class ServerAssignedMembership extends MembershipLife {
         }
         if (phase() == Phase.MEMBER) {
             HeartbeatPartitions.assignment(response).ifPresent(assigned -> {
+                mustReport |= withdrawsUntaken(assigned);
                 target = Optional.of(PartitionSet.EMPTY);
                 name(assigned);
             });
         }
         wantNames();
         reconcile();
+    }
+
+    private boolean withdrawsUntaken(Map<Uuid, RangeSet> assigned) {
+        return ownership.revoking()
+                || unnamed.entrySet().stream().anyMatch(topic -> !assigned.getOrDefault(topic.getKey(), RangeSet.EMPTY)
+                        .containsAll(topic.getValue()));
     }
 
     private void onError(ConsumerGroupHeartbeatRequestData request, Errors error, String message, long nowNs) {
@@ -339,7 +350,7 @@ final class ServerAssignedMembership extends MembershipLife {
             notifyAssignment = false;
             ownership.assign(added);
         }
-        urgent |= !ownership.owned().equals(sentOwned);
+        urgent |= mustReport || !ownership.owned().equals(sentOwned);
     }
 
     @Override
