@@ -18,9 +18,13 @@ import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StorageRequest;
+import io.braid.broker.operator.StorageResponse;
 import io.braid.log.store.MeteredStore;
 import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.ProtocolClient;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.File;
@@ -126,6 +130,22 @@ class ArchivedReadsTest {
     static void stop() {
         admin.close();
         node.close();
+    }
+
+    @Test
+    void unknownStorageActionIsRejected() {
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (ProtocolClient client = ProtocolClient.connect("127.0.0.1", node.port(), OperatorApis.CATALOG, loops)
+                .join()) {
+            var request = new StorageRequest(StorageAction.UNKNOWN);
+            var response = (StorageResponse) client.send(request.apiKey(), (short) 0, request, Duration.ofMinutes(1))
+                    .join();
+
+            assertThat(response.error()).isEqualTo(Errors.INVALID_REQUEST);
+            assertThat(response.message()).contains("upgrade all brokers");
+        } finally {
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        }
     }
 
     private static void restart(String... settings) throws Exception {
