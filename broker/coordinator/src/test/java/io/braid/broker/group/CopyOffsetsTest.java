@@ -10,7 +10,11 @@ import io.braid.broker.peer.CopyOffsetsResponse.Result;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
+import io.braid.image.CreationStamps;
+import io.braid.image.MirrorState;
 import io.braid.image.RetentionPause;
+import io.braid.image.TopicImage;
+import io.braid.image.TopicMirror;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -142,6 +146,27 @@ class CopyOffsetsTest {
 
         driver.advance(retentionMs);
         assertThat(driver.committed("g", "t", 0)).isEqualTo(-1);
+    }
+
+    @Test
+    void onlyACopiedGroupReadsAPromotedTopicWithoutAnOffsetFromTheStart() {
+        copy(0, 700, "");
+        driver.restart();
+        driver.join("g", "");
+        driver.join("local", "");
+        Uuid source = CreationStamps.stamped(CreationStamps.blank(new Uuid(5, 5)), driver.image());
+        Uuid mask = new TopicMirror(topic, "link", MirrorState.PROMOTED, topic, List.of()).translate(source);
+        TopicImage promoted = driver.image()
+                .topic(topic)
+                .orElseThrow()
+                .withMirror(new TopicMirror(topic, "link", MirrorState.PROMOTED, mask, List.of()));
+        GroupState state = driver.core.state();
+        var context = new DecisionContext(state, driver.image(), driver.nowMs, () -> topic, new EndedTransactions());
+
+        assertThat(state.addedPartitions().first(context, "g", promoted, "", false))
+                .isZero();
+        assertThat(state.addedPartitions().first(context, "local", promoted, "", false))
+                .isEqualTo(3);
     }
 
     private Outcome copy(int partition, long offset, String metadata) {

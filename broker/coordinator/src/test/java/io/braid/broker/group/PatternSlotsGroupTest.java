@@ -3,7 +3,11 @@ package io.braid.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.group.consumer.Requests;
+import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
+import io.braid.controller.NewTopic;
+import io.braid.controller.PoolPolicy;
+import io.braid.image.CreationStamps;
 import io.braid.protocol.scan.AssignmentRanges;
 import io.braid.protocol.scan.PatternSlots;
 import io.braid.protocol.scan.RangeSet;
@@ -81,6 +85,25 @@ class PatternSlotsGroupTest {
                         .isEqualTo(epochs.containsKey("kafka") ? 6 : PatternSlots.COUNT);
             }
         }
+    }
+
+    @Test
+    void idleNewTopicStaysNewWhenTheStartOfItsGroupAdvances() {
+        driver.createTopic("t1", 1);
+        driver.createTopic("t2", 1);
+        settle("a");
+        NewTopic topic = NewTopic.of(CreationStamps.blank(new Uuid(5, 5)), "t3", 1, 1, Map.of());
+        driver.controller.apply(new Command.CreateTopics(List.of(topic), PoolPolicy.DEFAULT, false));
+        for (long endMs = driver.nowMs + 3 * GroupStarts.DISCOVERY_MS; driver.nowMs < endMs; driver.advance(20_000)) {
+            heartbeat("a");
+        }
+        driver.restart();
+
+        String group = Requests.join("a").groupId();
+        assertThat(driver.log)
+                .contains(new GroupStarted(group, "", driver.image().version(), false));
+        assertThat(driver.committed(group, "t2", 0)).isEqualTo(-1);
+        assertThat(driver.committed(group, "t3", 0)).isZero();
     }
 
     private void settle(String... joining) {
