@@ -415,11 +415,9 @@ class CompactionModelTest {
                 .filter(record -> record.timestamp() == greatest)
                 .map(Record::offset)
                 .findFirst();
-        // Otherwise a record before the log start offset may have its batch's highest timestamp.
-        if (model.logStart == 0) {
-            assertThat(view.maxTimestamp(Long.MAX_VALUE).map(OffsetAndTimestamp::offset))
-                    .isEqualTo(newest);
-        }
+
+        assertThat(view.maxTimestamp(Long.MAX_VALUE).map(OffsetAndTimestamp::offset))
+                .isEqualTo(newest);
         for (Integer each : model.epochs.keySet()) {
             Integer next = model.epochs.higherKey(each);
             long end = next == null ? model.nextOffset : model.epochs.get(next);

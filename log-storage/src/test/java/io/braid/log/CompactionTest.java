@@ -228,6 +228,27 @@ class CompactionTest extends CompactedLog {
     }
 
     @Test
+    void maxTimestampIgnoresTheDeletedPartOfABatch() throws IOException {
+        append(
+                0,
+                Keyed.batch(
+                        Compression.NONE,
+                        0,
+                        3,
+                        Keyed.record(900, "a", "1"),
+                        Keyed.record(100, "b", "1"),
+                        Keyed.record(200, "c", "1")));
+        append(0, Keyed.batch(Compression.NONE, 3, 3, Keyed.record(200, "d", "1")));
+        append(0, Keyed.batch(Compression.NONE, 4, 3, Keyed.record(300, "e", "1")));
+        EntryBatch entries = new EntryBatch();
+        entries.addLogStart(COMPACTED, 1, 0, 3, 1);
+        log.append(entries);
+
+        assertThat(view(0).maxTimestamp(4)).contains(new OffsetAndTimestamp(2, 200, 3));
+        assertThat(view(0).maxTimestamp(5)).contains(new OffsetAndTimestamp(4, 300, 3));
+    }
+
+    @Test
     void timestampsAndEpochsAreFoundInCompactedSegments() throws IOException {
         append(0, Keyed.batch(Compression.NONE, 0, 3, Keyed.record(100, "a", "1")));
         append(0, Keyed.batch(Compression.NONE, 1, 3, Keyed.record(200, "b", "1")));

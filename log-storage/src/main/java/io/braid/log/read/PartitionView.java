@@ -15,16 +15,20 @@ import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.state.WouldBlockException;
+import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -47,6 +51,9 @@ public final class PartitionView implements ReadableRecords {
 
     /** The maximum number of batches, from any producer, that {@link #findBatch} examines. */
     private static final int SEARCHED_BATCHES = 100;
+
+    /** The size of a transaction marker. */
+    private static final int MARKER_BYTES = 78;
 
     private final SegmentSet set;
     /** The segments at the time of the index snapshot. */
@@ -361,11 +368,32 @@ public final class PartitionView implements ReadableRecords {
 
     private Optional<OffsetAndTimestamp> maxTimestampHere(long endOffset) throws IOException {
         long end = Math.min(endOffset, nextOffset);
-        Optional<BatchLocation> batch = index.withMaxTimestamp(logStartOffset, end);
-        if (batch.isEmpty()) {
-            return Optional.empty();
+        Optional<OffsetAndTimestamp> best = Optional.empty();
+        // The index has only an upper bound for a batch that has lost records, so its neighbors may have the maximum.
+        ArrayDeque<long[]> ranges = new ArrayDeque<>();
+        ranges.push(new long[] {logStartOffset, end});
+        while (!ranges.isEmpty()) {
+            long[] range = ranges.pop();
+            BatchLocation at = range[0] < range[1]
+                    ? index.withMaxTimestamp(range[0], range[1]).orElse(null)
+                    : null;
+            if (at == null
+                    || (best.isPresent() && at.maxTimestamp() < best.get().timestampMs())) {
+                continue;
+            }
+            Optional<OffsetAndTimestamp> found = withFile(
+                    at.segment(),
+                    (segment, file) ->
+                            RecordSearch.withMaxTimestamp(BatchRun.readBatch(file, at), logStartOffset, end));
+            best = Stream.concat(best.stream(), found.stream())
+                    .max(Comparator.comparingLong(OffsetAndTimestamp::timestampMs)
+                            .thenComparingLong(record -> -record.offset()));
+            if (found.isEmpty() || found.get().timestampMs() < at.maxTimestamp()) {
+                ranges.push(new long[] {range[0], at.baseOffset()});
+                ranges.push(new long[] {at.lastOffset() + 1, range[1]});
+            }
         }
-        return firstAtOrAfter(batch.get(), batch.get().maxTimestamp(), logStartOffset, end);
+        return best;
     }
 
     /**
@@ -400,6 +428,37 @@ public final class PartitionView implements ReadableRecords {
      */
     public OptionalLong lsnOf(long offset) throws IOException {
         return lookup(view -> view.lsnOfHere(offset));
+    }
+
+    /**
+     * Returns the last batch below an offset that is neither a transaction marker nor aborted. May block, but downloads
+     * nothing: an archived batch counts as a marker if it has that size.
+     */
+    public Optional<BatchLocation> lastRecordsBelow(long offset, AbortedRanges aborted) throws IOException {
+        Optional<BatchLocation> batch = index.floor(offset - 1);
+        for (int i = 0; batch.isPresent() && batch.get().lastOffset() >= logStartOffset; i++) {
+            if (i == SEARCHED_BATCHES || hasRecords(batch.get(), aborted)) {
+                return batch;
+            }
+            batch = batch.get().baseOffset() > logStartOffset
+                    ? index.floor(batch.get().baseOffset() - 1)
+                    : Optional.empty();
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasRecords(BatchLocation at, AbortedRanges aborted) throws IOException {
+        if (at.sizeBytes() == BatchHeader.SIZE || (at.sizeBytes() != MARKER_BYTES && aborted.isEmpty())) {
+            return at.sizeBytes() > BatchHeader.SIZE;
+        }
+        return withFile(at.segment(), (segment, file) -> {
+            if (ArchivedPartition.reader(segment) != null) {
+                return at.sizeBytes() != MARKER_BYTES;
+            }
+            ByteBuffer header = BatchRun.header(file, at);
+            return !BatchHeader.isControl(header, 0)
+                    && !aborted.contains(BatchHeader.producerId(header, 0), at.baseOffset());
+        });
     }
 
     /** Returns the offset after the last batch that a mirror link has copied, or 0. */

@@ -28,6 +28,22 @@ final class RecordSearch {
         return Optional.empty();
     }
 
+    /** Returns the first record with the highest timestamp among the batch's offsets in {@code [from, end)}. */
+    static Optional<OffsetAndTimestamp> withMaxTimestamp(ByteBuffer batch, long from, long end) throws IOException {
+        OffsetAndTimestamp best = null;
+        try (RecordStream record = RecordStream.ofStored(batch, batch.position(), BufferSupplier.NO_CACHING)) {
+            while (record.next()) {
+                if (record.offset() >= from
+                        && record.offset() < end
+                        && (best == null || record.timestamp() > best.timestampMs())) {
+                    best = new OffsetAndTimestamp(
+                            record.offset(), record.timestamp(), BatchHeader.leaderEpoch(batch, batch.position()));
+                }
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
     static boolean isFrom(ByteBuffer header, long producerId, short epoch) {
         return BatchHeader.producerId(header, 0) == producerId && BatchHeader.producerEpoch(header, 0) == epoch;
     }
