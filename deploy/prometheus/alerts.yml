@@ -139,6 +139,14 @@ groups:
           summary: '{{ $labels.instance }} is rejecting fetch sessions because of {{ $labels.setting }}.'
           runbook: docs/guides/troubleshoot.md#braidfetchsessionsrejected
 
+      - alert: BraidRecordsSkipped
+        expr: sum by (instance, cause) (increase(braid_fetch_incomplete_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Readers of views or scans on {{ $labels.instance }} miss records because of {{ $labels.cause }}.'
+          runbook: docs/guides/troubleshoot.md#braidrecordsskipped
+
   - name: braid-storage
     rules:
       - alert: BraidLogDirectoryReadOnly

@@ -146,6 +146,12 @@ public final class MetadataVersion {
     /** From this level on, the metadata records when partitions were created, and groups and wide queues store when they started. */
     public static final short GROUP_STARTS = 16;
 
+    /** Logs record how far retention has deleted the records of views and scans. Older leaders would delete these marks. */
+    public static final short EXPIRY_MARKS = 16;
+
+    /** Leaders check the end offset that a conditional deletion of a topic requires. */
+    public static final short CONDITIONAL_DELETIONS = 16;
+
     /** From this level on, a group stores the user whose permissions and quotas apply to its dead letters. */
     public static final short DEAD_LETTER_OWNERS = 16;
 

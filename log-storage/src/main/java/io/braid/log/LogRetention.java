@@ -27,7 +27,12 @@ final class LogRetention implements RetentionChecks {
         int active = log.active().map(Segment::ordinal).orElse(-1);
         return new PartitionRetention(
                 new PartitionRetention.View(
-                        log.snapshot(), log.index(), log.segments().list(), tail.firstUnsealed()),
+                        log.snapshot(),
+                        log.index(),
+                        log.segments().list(),
+                        tail.firstUnsealed(),
+                        log.views().partitions(),
+                        log.views().entries().offsets()),
                 since,
                 leaderEpoch,
                 shortestMs -> tail.capRoll(active, shortestMs));

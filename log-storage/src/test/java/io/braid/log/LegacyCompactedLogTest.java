@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.RewriteConfig;
+import io.braid.log.read.OmittedBatches;
 import io.braid.log.read.PartitionView;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,19 @@ class LegacyCompactedLogTest {
             assertThat(log.events.corruptions).isEmpty();
         }
         assertThat(Problems.in(path)).isEmpty();
+    }
+
+    @Test
+    void batchesWithoutLsnsAreReportedAsOmitted() throws IOException {
+        try (LogFixture log = new LogFixture(path, LogFixture.SMALL)) {
+            Uuid topic = OmittedBatches.find(log.log.entries(), (msb, lsb, partition, last) -> true)
+                    .orElseThrow();
+            assertThat(log.log.segments().compacted().members()).anySatisfy(member -> assertThat(
+                            member.segment().index().key(0).idMsb())
+                    .isEqualTo(topic.getMostSignificantBits()));
+            assertThat(OmittedBatches.find(log.log.entries(), (msb, lsb, partition, last) -> false))
+                    .isEmpty();
+        }
     }
 
     /** That release would delete the new files as leftovers. */

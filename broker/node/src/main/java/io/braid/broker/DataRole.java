@@ -29,6 +29,8 @@ import io.braid.broker.scan.ListMatchesHandler;
 import io.braid.broker.scan.LocateOffsetsHandler;
 import io.braid.broker.scan.ScanFetchHandler;
 import io.braid.broker.scan.ScanService;
+import io.braid.broker.view.ExpiryKeys;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
@@ -42,7 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Wires the requests that write and read records, and their quotas. Thread-safe after construction. */
+/** Wires the requests that write and read records, their quotas, and retention. Thread-safe after construction. */
 final class DataRole implements Component {
     private static final int MAX_FETCH_WAIT_MS = 5 * 60_000;
     private static final long TRAFFIC_INTERVAL_MS = 10_000;
@@ -101,7 +103,9 @@ final class DataRole implements Component {
                 fetch.budget(),
                 node.clients().responses(),
                 quotas::readQuota,
-                node.metrics().traffic());
+                node.metrics().traffic(),
+                new ExpiryKeys(),
+                fetch.skipped());
         scan = new ScanFetchHandler(scans);
     }
 
@@ -167,11 +171,25 @@ final class DataRole implements Component {
             gauges.bindRejectedSessions(
                     budget.setting(), () -> fetch.rejections().count(budget));
         }
+        for (SkippedRecords.Cause cause : SkippedRecords.Cause.values()) {
+            gauges.bindIncompleteReads(cause.label(), () -> fetch.skipped().count(cause));
+        }
         publishedNs = node.runtime().nowNs();
         scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);
         scheduler.every(
                 RecentTraffic.STEP_MS,
                 () -> node.metrics().history().sample(node.runtime().wallMs()));
+    }
+
+    @Override
+    public void schedule(Scheduler scheduler) {
+        new RetentionSchedule(
+                        node.runtime(),
+                        node.shards()::retain,
+                        node.metadata()::image,
+                        node.topicSettings(),
+                        scans.expiryKeys())
+                .start(scheduler, node.config().log().retentionCheckIntervalMs());
     }
 
     /** Publishes the traffic since the previous call. */

@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.view.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -28,10 +29,11 @@ final class RetentionSchedule {
             NodeRuntime runtime,
             BiConsumer<RetentionPolicy, IntPredicate> check,
             Supplier<ClusterImage> images,
-            TopicSettingsCache settings) {
+            TopicSettingsCache settings,
+            ExpiryKeys expiryKeys) {
         this.check = check;
         this.images = images;
-        this.policy = new TopicRetention(runtime, images.get(), settings);
+        this.policy = new TopicRetention(runtime, images.get(), settings, expiryKeys);
     }
 
     void start(Scheduler timers, long intervalMs) {

@@ -134,8 +134,6 @@ final class ShardRole implements Component {
 
     @Override
     public void schedule(Scheduler scheduler) {
-        new RetentionSchedule(node.runtime(), node.shards()::retain, node.metadata()::image, node.topicSettings())
-                .start(scheduler, node.config().log().retentionCheckIntervalMs());
         scheduler.every(CUT_OFF_INTERVAL_MS, () -> {
             if (!node.hasLiveSession()) {
                 node.shards().onCutOff();

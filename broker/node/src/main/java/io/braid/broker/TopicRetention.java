@@ -3,10 +3,13 @@ package io.braid.broker;
 import io.braid.broker.config.OrphanRetention;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.view.ExpiryKeys;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
@@ -29,6 +32,7 @@ final class TopicRetention implements RetentionPolicy {
     private final NodeRuntime runtime;
     private final ClusterImage image;
     private final TopicSettingsCache settings;
+    private final ExpiryKeys expiryKeys;
     /** The image version from which all changes are listed. */
     private final long completeFrom;
     /** The most recent changes, oldest first. */
@@ -36,19 +40,21 @@ final class TopicRetention implements RetentionPolicy {
 
     private record Change(long version, Uuid topic) {}
 
-    TopicRetention(NodeRuntime runtime, ClusterImage image, TopicSettingsCache settings) {
-        this(runtime, image, settings, image.version(), List.of());
+    TopicRetention(NodeRuntime runtime, ClusterImage image, TopicSettingsCache settings, ExpiryKeys expiryKeys) {
+        this(runtime, image, settings, expiryKeys, image.version(), List.of());
     }
 
     private TopicRetention(
             NodeRuntime runtime,
             ClusterImage image,
             TopicSettingsCache settings,
+            ExpiryKeys expiryKeys,
             long completeFrom,
             List<Change> changes) {
         this.runtime = runtime;
         this.image = image;
         this.settings = settings;
+        this.expiryKeys = expiryKeys;
         this.completeFrom = completeFrom;
         this.changes = changes;
     }
@@ -61,7 +67,7 @@ final class TopicRetention implements RetentionPolicy {
         ImageChanges changed = later.recentChangesSince(image).orElse(null);
         if (changed == null || changed.configsChanged() || changed.mirrorStatesChanged()) {
             return new TopicRetention(
-                    runtime, later, settings); // rules, broker defaults and promotions apply to any topic
+                    runtime, later, settings, expiryKeys); // rules, broker defaults and promotions apply to any topic
         }
         List<Change> all = new ArrayList<>(changes);
         for (TopicImage topic : changed.topicsChanged()) {
@@ -75,7 +81,8 @@ final class TopicRetention implements RetentionPolicy {
         }
         int dropped = Math.max(0, all.size() - MAX_CHANGED_TOPICS);
         long from = dropped == 0 ? completeFrom : all.get(dropped - 1).version();
-        return new TopicRetention(runtime, later, settings, from, List.copyOf(all.subList(dropped, all.size())));
+        return new TopicRetention(
+                runtime, later, settings, expiryKeys, from, List.copyOf(all.subList(dropped, all.size())));
     }
 
     @Override
@@ -92,6 +99,13 @@ final class TopicRetention implements RetentionPolicy {
                     ? LocalRetention.UNLIMITED
                     : new LocalRetention(found.localRetentionMs(), found.localRetentionBytes());
         });
+    }
+
+    @Override
+    public ExpiryMarks.Selections selections() {
+        return image.metadataVersion() >= MetadataVersion.EXPIRY_MARKS
+                ? expiryKeys.in(image)
+                : RetentionPolicy.super.selections();
     }
 
     @Override

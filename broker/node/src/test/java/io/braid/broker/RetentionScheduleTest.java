@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.view.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ class RetentionScheduleTest {
                     }
                 },
                 () -> ClusterImage.EMPTY,
-                new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1));
+                new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1),
+                new ExpiryKeys());
 
         schedule.start(
                 (tickMs, task) -> {

@@ -6,6 +6,7 @@ import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.view.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
@@ -50,7 +51,8 @@ class TopicRetentionTest {
                         topic(topics[1], Map.of("retention.ms", "5", "cleanup.policy", "compact")),
                         topic(topics[2], Map.of())));
         TopicConfigs configs = new TopicConfigs(NodeKeys.TABLE.parse(Map.of("log.retention.ms", "9")));
-        TopicRetention retention = new TopicRetention(NodeRuntime.SYSTEM, image, new TopicSettingsCache(configs, 1));
+        TopicRetention retention =
+                new TopicRetention(NodeRuntime.SYSTEM, image, new TopicSettingsCache(configs, 1), new ExpiryKeys());
 
         assertThat(Arrays.stream(topics).map(retention::of))
                 .containsExactly(
@@ -65,7 +67,7 @@ class TopicRetentionTest {
         Uuid id = new Uuid(1, 1);
         ClusterImage image = ClusterImage.EMPTY.apply(1, List.of(topic(id, Map.of())));
         TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
-        TopicRetention retention = new TopicRetention(NodeRuntime.SYSTEM, image, settings);
+        TopicRetention retention = new TopicRetention(NodeRuntime.SYSTEM, image, settings, new ExpiryKeys());
 
         image = image.apply(2, List.of(topic(new Uuid(1, 2), Map.of())));
         retention = retention.updatedTo(image);
@@ -94,7 +96,7 @@ class TopicRetentionTest {
         ClusterImage image =
                 ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.TopicCreated(topic.withMirror(mirror))));
         TopicSettingsCache settings = new TopicSettingsCache(new TopicConfigs(NodeKeys.TABLE.parse(Map.of())), 1);
-        TopicRetention mirrored = new TopicRetention(NodeRuntime.SYSTEM, image, settings);
+        TopicRetention mirrored = new TopicRetention(NodeRuntime.SYSTEM, image, settings, new ExpiryKeys());
 
         TopicRetention promoted = mirrored.updatedTo(image.apply(
                 2, List.of(new MetadataRecord.TopicMirrorChanged(id, mirror.withState(MirrorState.PROMOTED)))));

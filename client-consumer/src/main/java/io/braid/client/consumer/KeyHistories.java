@@ -46,6 +46,7 @@ final class KeyHistories<K, V> {
                 newestFirst.position(),
                 newestFirst.more(),
                 newestFirst.openTransaction(),
+                false,
                 newestFirst.version());
     }
 
@@ -91,6 +92,7 @@ final class KeyHistories<K, V> {
                 page.next().toText(key),
                 page.more(),
                 page.pending(),
+                page.overtaken(),
                 page.version().map(KeyVersion::toString));
     }
 

@@ -49,6 +49,9 @@ public final class LogOrderReader {
             return found[0];
         }
 
+        /** Reports a selected batch that the reader skips, because it has more records than {@link LogOffsets} has room for. */
+        default void onOmitted(long idMsb, long idLsb, int partition, long lastOffset) throws IOException {}
+
         /** Returns whether to download a selected batch that only the object store has. If not, the reader skips it. */
         default boolean downloads(long offset, long endOffset) {
             return true;

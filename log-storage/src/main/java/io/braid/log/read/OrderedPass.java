@@ -94,8 +94,9 @@ final class OrderedPass {
             throws IOException {
         long offset = offsets.of(lsn);
         long records = BatchHeader.lastOffsetDelta(bytes, at) + 1L;
-        if (offset + records > fromOffset
-                && offsets.hasRoom(lsn, records)
+        if (!offsets.hasRoom(lsn, records)) {
+            topics.onOmitted(idMsb, idLsb, partition, BatchHeader.lastOffset(bytes, at));
+        } else if (offset + records > fromOffset
                 && BatchHeader.baseOffset(bytes, at) >= topics.firstOffset(idMsb, idLsb, partition)) {
             batch.set(offset, idMsb, idLsb, partition, bytes, at, size);
             rejected = !sink.take(batch);

@@ -6,6 +6,8 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.index.TimeRange;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.PartitionViews;
 import io.braid.log.retention.RetentionProgress.Checked;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentList;
@@ -69,6 +71,7 @@ public final class PartitionRetention implements RetentionScan {
     // Set by the first slice.
     private TableReader partitions;
     private SettingsLookup settings;
+    private ExpiryMarks marks;
     private long policyVersion;
     private long nowMs;
     /** The topics whose settings have changed, or null if no earlier result is valid. */
@@ -81,7 +84,13 @@ public final class PartitionRetention implements RetentionScan {
      *
      * @param firstUnsealed the ordinal of the first unsealed segment, or of the next segment if all are sealed
      */
-    public record View(TableSnapshot tables, IndexSnapshot index, SegmentList segments, int firstUnsealed) {}
+    public record View(
+            TableSnapshot tables,
+            IndexSnapshot index,
+            SegmentList segments,
+            int firstUnsealed,
+            PartitionViews views,
+            LogOffsets offsets) {}
 
     private record Due(Segment segment, TimeRange times, long checkedMs) {}
 
@@ -116,6 +125,7 @@ public final class PartitionRetention implements RetentionScan {
             for (work = 0; !done && work < SLICE_WORK && advances.size() < MAX_ADVANCES; work++) {
                 done = !step(advances);
             }
+            marks.drainTo(advances);
             more = !done;
             return new Slice(advances, done);
         } finally {
@@ -128,6 +138,7 @@ public final class PartitionRetention implements RetentionScan {
     private void start(RetentionPolicy policy, long wallClockMs) throws IOException {
         partitions = log.tables().reader();
         settings = new SettingsLookup(policy);
+        marks = new ExpiryMarks(log.views(), log.offsets(), policy.selections());
         policyVersion = policy.version();
         nowMs = policy.referenceTimeMs(wallClockMs);
         boolean continues = before.leaderEpoch() == leaderEpoch
@@ -257,6 +268,7 @@ public final class PartitionRetention implements RetentionScan {
         }
         if (start > state.logStartOffset()) {
             advances.add(new LogStartAdvance(key.idMsb(), key.idLsb(), key.partition(), start));
+            marks.add(state, log.index().of(state), start);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.log.retention;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -33,5 +34,10 @@ public interface RetentionPolicy {
     /** Returns the time against which record ages are measured, given the shard thread's wall-clock time. */
     default long referenceTimeMs(long nowMs) {
         return nowMs;
+    }
+
+    /** Returns the views and scans that need {@link ExpiryMarks}, for one check. */
+    default ExpiryMarks.Selections selections() {
+        return (topic, storedAs, offset) -> List.of();
     }
 }

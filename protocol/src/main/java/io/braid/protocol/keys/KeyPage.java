@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param next the position at which to continue. After the last page of a forward read, it finds later records
  * @param more whether a limit ended the page. The next page may be empty
  * @param pending whether the key has a record in an open transaction, before which its history ends
+ * @param overtaken whether records after the position of a forward read were deleted. Some may have had the key
  * @param version present if it is defined and the page reaches the key's newest record: on the last page of a forward
  *     read, and on a backward read from the end
  * @param logStartOffset the offset of the partition if only one can have the key or was selected, or else -1
@@ -20,6 +21,7 @@ public record KeyPage(
         KeyPosition next,
         boolean more,
         boolean pending,
+        boolean overtaken,
         Optional<KeyVersion> version,
         long logStartOffset,
         long lastStableOffset) {}

@@ -16,6 +16,7 @@ final class PageBuilder {
     private long bytes;
     private boolean more;
     private boolean pending;
+    private boolean overtaken;
     private boolean full;
     private Optional<KeyVersion> version = Optional.empty();
 
@@ -62,6 +63,7 @@ final class PageBuilder {
             }
             more |= result.more() || taken[i] < result.records().size();
             pending |= result.pending();
+            overtaken |= result.overtaken();
             if (result.lastStableOffset() >= 0) {
                 logStartOffset = result.logStartOffset();
                 lastStableOffset = result.lastStableOffset();
@@ -141,6 +143,13 @@ final class PageBuilder {
 
     KeyPage build(Uuid topicId) {
         return new KeyPage(
-                records, new KeyPosition(topicId, next), more, pending, version, logStartOffset, lastStableOffset);
+                records,
+                new KeyPosition(topicId, next),
+                more,
+                pending,
+                overtaken,
+                version,
+                logStartOffset,
+                lastStableOffset);
     }
 }

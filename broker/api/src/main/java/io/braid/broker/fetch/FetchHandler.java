@@ -9,6 +9,7 @@ import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.network.ConnectionState;
@@ -50,6 +51,7 @@ public final class FetchHandler implements ApiHandler {
 
     private final FetchService service;
     private final SessionRejections rejections;
+    private final ViewConsumers viewConsumers;
     private final TrafficListener traffic;
     private final Authorizer authorizer;
     private final Function<RequestContext, ReadQuota> quotas;
@@ -76,6 +78,7 @@ public final class FetchHandler implements ApiHandler {
                 hasLiveSession,
                 shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
+                new SkippedRecords(metadata.runtime()),
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,
@@ -86,6 +89,8 @@ public final class FetchHandler implements ApiHandler {
         this.traffic = traffic;
         this.authorizer = authorizer;
         this.quotas = quotas;
+        this.viewConsumers = new ViewConsumers(service.skipped());
+        metadata.onImage(viewConsumers::onImage);
     }
 
     /** Returns the number of fetches that are waiting for data. */
@@ -101,6 +106,11 @@ public final class FetchHandler implements ApiHandler {
     /** Returns the cache of the views' topic names, which queues also use. */
     public TopicNames topicNames() {
         return service.names();
+    }
+
+    /** Returns the record of readers that have missed records, to which scans also report. */
+    public SkippedRecords skipped() {
+        return service.skipped();
     }
 
     public FetchLimits limits() {
@@ -154,10 +164,12 @@ public final class FetchHandler implements ApiHandler {
         final EventExecutor eventLoop;
         final FetchService service;
         final FetchSessions sessions;
+        final ViewConsumers.Connection views;
         final ArrayDeque<RequestContext> fetches = new ArrayDeque<>();
         FetchRound round;
 
-        Client(EventExecutor eventLoop, FetchService service, FetchSessions sessions) {
+        Client(EventExecutor eventLoop, FetchService service, FetchSessions sessions, ViewConsumers.Connection views) {
+            this.views = views;
             this.service = service;
             this.eventLoop = eventLoop;
             this.sessions = sessions;
@@ -168,7 +180,8 @@ public final class FetchHandler implements ApiHandler {
         Client client = new Client(
                 connection.eventLoop(),
                 service.forConnection(),
-                new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()));
+                new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()),
+                viewConsumers.new Connection());
         connection.put(client);
         connection.onClose(() -> {
             if (client.round != null) {
@@ -179,6 +192,7 @@ public final class FetchHandler implements ApiHandler {
             client.fetches.clear();
             client.sessions.all().forEach(s -> InterestRemovals.removeAll(s, service.shards()));
             client.sessions.clear();
+            client.views.close();
         });
         return client;
     }
@@ -288,6 +302,11 @@ public final class FetchHandler implements ApiHandler {
                         replicaId(request) == VERIFIER),
                 quotas.apply(ctx),
                 found -> {
+                    for (FetchPartition p : found) {
+                        if (p.source() instanceof ViewSource) {
+                            client.views.onFetched(p.topicId(), ctx.clientId());
+                        }
+                    }
                     client.round = null;
                     FetchResponseData response = response(ctx, session, found);
                     if (keeps && !retain(client, session) && fullResponse) {

@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
 import io.netty.buffer.ByteBufAllocator;
@@ -26,6 +27,7 @@ record FetchService(
         BooleanSupplier hasLiveSession,
         IntFunction<CompletableFuture<Boolean>> confirmLeader,
         TopicNames names,
+        SkippedRecords skipped,
         ReplicaSelector selector,
         Executor readers,
         ByteBufAllocator allocator,
@@ -40,6 +42,7 @@ record FetchService(
                 hasLiveSession,
                 confirmLeader,
                 names,
+                skipped,
                 selector,
                 readers,
                 allocator,

@@ -29,12 +29,13 @@ interface FetchSource {
         return previous instanceof ViewSource view && view.reader().reads(topic, committed)
                 ? previous
                 : new ViewSource(new ViewReader(
-                        service.metadata().runtime(),
-                        service.shards(),
-                        service::image,
-                        service.names(),
-                        new ViewImage(topic),
-                        committed));
+                                service.metadata().runtime(),
+                                service.shards(),
+                                service::image,
+                                service.names(),
+                                new ViewImage(topic),
+                                committed)
+                        .reportingTo(service.skipped()));
     }
 
     /** Returns whether the broker may redirect the client to a follower in its rack (KIP-392). */

@@ -91,12 +91,14 @@ final class KeyMerge {
         Map<Integer, Long> next = new TreeMap<>();
         boolean more = false;
         boolean pending = false;
+        boolean overtaken = false;
         boolean defined = home >= 0;
         long lastOffset = withoutHistory;
         for (PartitionHistory history : histories) {
             next.put(history.partition(), history.records().position());
             more |= !history.records().hasEnded();
             pending |= history.isPending();
+            overtaken |= history.isOvertaken();
             if (history.partition() == home) {
                 lastOffset = history.lastOffset();
             } else if (history.isPending()) {
@@ -108,6 +110,7 @@ final class KeyMerge {
                 next,
                 more,
                 pending,
+                overtaken,
                 defined ? lastOffset : Result.UNDEFINED,
                 only == null ? -1 : only.snapshot().logStartOffset(),
                 only == null ? -1 : only.snapshot().lastStableOffset());

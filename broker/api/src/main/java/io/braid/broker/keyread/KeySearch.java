@@ -104,6 +104,16 @@ final class KeySearch {
             }
         }
         searchedShards = 0;
+        // The index forgets a partition whose records of the key have expired, but the client must learn of them.
+        for (int partition : request.position().keySet()) {
+            if (found.size() < KeyApis.MAX_PARTITIONS
+                    && partition >= 0
+                    && partition < plan.topic().partitionCount()
+                    && shardsById.containsKey(plan.topic().shardOf(partition))
+                    && !found.contains(partition)) {
+                found.add(partition);
+            }
+        }
     }
 
     /** Returns the results of the first keys, and at least of one. */

@@ -71,6 +71,11 @@ final class PartitionHistory {
         return pending;
     }
 
+    /** Returns whether records after the requested position are deleted. Their keys are unknown. */
+    boolean isOvertaken() {
+        return !request.backward() && request.position().getOrDefault(partition(), logStart) < logStart;
+    }
+
     private void findEnd() throws IOException {
         if (end >= 0) {
             return;

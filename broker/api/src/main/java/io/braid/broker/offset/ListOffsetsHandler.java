@@ -177,6 +177,9 @@ public final class ListOffsetsHandler implements ApiHandler {
                     long offset = query(log, a.request.query().get(), found.offset(), committed, response);
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
+                if (a.snapshot.view().orElse(null) instanceof ViewedLog log) {
+                    log.onLookup(found.offset());
+                }
             } catch (SegmentDeletedException e) {
                 a.error = Errors.OFFSET_NOT_AVAILABLE; // a deleted segment or a slow store; the client retries
             } catch (NotCachedException e) {

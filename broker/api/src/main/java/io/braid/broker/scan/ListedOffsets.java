@@ -62,7 +62,7 @@ final class ListedOffsets {
                     .thenCompose(log -> read(log, byShard.getOrDefault(shardId, List.of()), locator));
         }
         return located.thenApply(
-                done -> locator.response().at(service.metadata().image().version()));
+                done -> locator.finish(service).at(service.metadata().image().version()));
     }
 
     private CompletableFuture<CommittedLog> capture(int shardId) {

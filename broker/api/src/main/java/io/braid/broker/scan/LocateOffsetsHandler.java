@@ -63,7 +63,7 @@ public final class LocateOffsetsHandler implements RespondingHandler<LocateOffse
             located = located.thenCompose(previous -> capture(shardId, selected))
                     .thenAcceptAsync(shard -> locate(locator, selected, shard), service.readers());
         }
-        return located.thenApply(done -> locator.response());
+        return located.thenApply(done -> locator.finish(service));
     }
 
     @Override

@@ -48,6 +48,9 @@ final class LogScan {
     private ScannedBatches batches;
     private Errors error = Errors.NONE;
     private boolean storeFailed;
+    /** The selection's expiry mark, or -1 unless a read has needed it. */
+    private long expiredTo = -1;
+
     private CompletableFuture<Void> download;
 
     /** Whether a failure or a download prevents further reads from this snapshot. */
@@ -79,6 +82,10 @@ final class LogScan {
 
     CommittedLog committed() {
         return committed;
+    }
+
+    long expiredTo() {
+        return expiredTo;
     }
 
     ShardPosition next() {
@@ -137,6 +144,9 @@ final class LogScan {
             LogOrderReader.Sink sink = batch -> take(batch, starts, shares);
             if (!mayBlock) {
                 return readRecent(shares, sink);
+            }
+            if (expiredTo < 0) {
+                expiredTo = committed.log().starts().expiryMark(selection.expiryKey());
             }
             if (startsInOlderFormat() && entries.mayHoldUncounted(selection.topics())) {
                 stop(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);

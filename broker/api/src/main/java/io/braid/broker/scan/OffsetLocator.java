@@ -3,10 +3,12 @@ package io.braid.broker.scan;
 import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.log.read.PartitionView;
 import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.LocateOffsetsResponse;
+import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.PartitionOffset;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ShardPosition;
@@ -35,6 +37,8 @@ final class OffsetLocator {
     private long firstLsn;
 
     private long startLsn;
+    /** A partition whose offset precedes its log start offset, or -1. */
+    private int overtaken = -1;
 
     /** Once {@link #firstLsn} is below this LSN, the position is the start of the log. */
     private long nearStartLsn;
@@ -92,6 +96,11 @@ final class OffsetLocator {
     private void end(CommittedLog committed) {
         positions.add(committed.positionAt(
                 committed.log().offsets().of(firstLsn < nearStartLsn ? Math.min(firstLsn, startLsn) : firstLsn)));
+        committed
+                .log()
+                .marks()
+                .trails()
+                .onLookup(positions.get(positions.size() - 1).offset());
     }
 
     /** @param given null if the request has no offset for the partition */
@@ -99,6 +108,7 @@ final class OffsetLocator {
         long from = snapshot.logStartOffset();
         if (given != null) {
             // Retention can overtake every partition of a stopped group, and they must not all leave the scan.
+            overtaken = given.offset() < from ? partition : overtaken;
             from = Math.max(from, given.offset());
             if (snapshot.check(from) != Errors.NONE || isTruncated(snapshot, given)) {
                 invalid.add(partition);
@@ -123,7 +133,20 @@ final class OffsetLocator {
                         .isPresent();
     }
 
-    LocateOffsetsResponse response() {
+    /** Returns the response, and reports a partition that continues after deleted records. */
+    LocateOffsetsResponse finish(ScanService service) {
+        if (overtaken >= 0) {
+            NamedPartition listed =
+                    request.listed().isEmpty() ? null : request.listed().get(overtaken);
+            service.metadata()
+                    .image()
+                    .topic(listed == null ? request.topicId() : listed.topicId())
+                    .ifPresent(topic -> service.skipped()
+                            .report(
+                                    SkippedRecords.Cause.RETENTION,
+                                    "topic=" + topic.name() + " partition="
+                                            + (listed == null ? overtaken : listed.partition())));
+        }
         return new LocateOffsetsResponse(Errors.NONE, positions, ends, RangeSet.of(invalid.build()));
     }
 }

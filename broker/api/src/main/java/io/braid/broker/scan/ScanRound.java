@@ -224,6 +224,8 @@ final class ScanRound {
         // A move deletes the original copy only after this broker's image shows the switch. An image that is newer
         // than the snapshots therefore lists every partition whose batches they lack.
         checkMetadata();
+        long nowNs = runtime.nowNs();
+        active.forEach(cursor -> cursor.checkExpiry(service.skipped(), nowNs));
         int bytes = 0;
         int nameBytes = 0;
         boolean downloading = false;
@@ -233,7 +235,7 @@ final class ScanRound {
             downloading |= scan.download().isPresent();
         }
         int missingBytes = Math.max(downloading ? 1 : 0, Math.min(request.minBytes(), maxBytes)) - bytes;
-        if (missingBytes <= 0 || runtime.nowNs() - deadlineNs >= 0 || endsWait()) {
+        if (missingBytes <= 0 || nowNs - deadlineNs >= 0 || endsWait()) {
             memory.hold(bytes + nameBytes);
             quota.charge(bytes);
             respond(response());

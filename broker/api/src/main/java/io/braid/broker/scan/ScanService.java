@@ -10,6 +10,8 @@ import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.pattern.ScanPattern;
 import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.view.ExpiryKeys;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.RangeSet;
@@ -36,7 +38,9 @@ public record ScanService(
         FetchBudget budget,
         ResponseBudget responses,
         Function<RequestContext, ReadQuota> quotas,
-        TrafficListener traffic) {
+        TrafficListener traffic,
+        ExpiryKeys expiryKeys,
+        SkippedRecords skipped) {
 
     /** Returns the reason why a client cannot scan partitions of a topic, or NONE. */
     Errors check(Caller caller, Optional<TopicImage> found, RangeSet partitions) {

@@ -3,6 +3,7 @@ package io.braid.broker.scan;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.view.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.LogOrderReader;
@@ -26,6 +27,7 @@ final class SelectionScan {
     private Errors error = Errors.NONE;
     private MovedSet moved = MovedSet.NONE;
     private long movedDigest;
+    private String name = "";
 
     /** Null unless the request selects a pattern. */
     private PatternSelector pattern;
@@ -54,6 +56,8 @@ final class SelectionScan {
         Optional<TopicImage> topic = image.topic(request.topicId());
         Errors result = service.check(caller, topic, request.partitions());
         if (result == Errors.NONE) {
+            name = topic.orElseThrow().name();
+            service.expiryKeys().onScan(topic.orElseThrow());
             long digestBefore = movedDigest;
             moved = connection.movedOf(topic.orElseThrow());
             movedDigest = moved.digest(request.partitions());
@@ -70,7 +74,11 @@ final class SelectionScan {
             pattern = new PatternSelector(known.get().pattern(), request.partitions(), image);
             movedDigest = image.version() > request.routeVersion() ? known.get().digest() : request.movedDigest();
         }
-        return service.check(caller, known.map(PatternRoutes.Known::pattern));
+        Errors result = service.check(caller, known.map(PatternRoutes.Known::pattern));
+        if (result == Errors.NONE) {
+            service.expiryKeys().onScan(request.pattern(), known.orElseThrow().pattern()::matches);
+        }
+        return result;
     }
 
     Uuid topicId() {
@@ -79,6 +87,15 @@ final class SelectionScan {
 
     LogOrderReader.Topics topics() {
         return pattern == null ? ranges : pattern;
+    }
+
+    int expiryKey() {
+        return pattern == null ? ExpiryKeys.ofTopic(request.topicId()) : ExpiryKeys.ofPattern(request.pattern());
+    }
+
+    /** Returns the field that names this selection in the log. */
+    String logField() {
+        return pattern == null ? "topic=" + name : "pattern=" + request.pattern();
     }
 
     boolean hasMoved(int partition) {
@@ -113,6 +130,7 @@ final class SelectionScan {
             TrafficSample.report(traffic, request.topicId(), shard);
             shards.add(shard);
         }
-        return new ScanFetchResponse.Result(error, movedDigest, listed, shards, route);
+        return new ScanFetchResponse.Result(
+                error, movedDigest, listed, shards, route, cursors.stream().anyMatch(ShardCursor::isOvertaken));
     }
 }

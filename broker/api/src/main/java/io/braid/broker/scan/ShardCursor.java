@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
@@ -19,6 +20,9 @@ final class ShardCursor {
     private boolean repositioned;
 
     private boolean truncated;
+    private boolean overtaken;
+    /** Whether the client has computed the position, instead of reaching it by reading. */
+    private final boolean chosen;
 
     // The results of the current pass.
     private Errors error = Errors.NONE;
@@ -32,6 +36,7 @@ final class ShardCursor {
         this.watch = watch;
         this.position = position;
         this.endOffset = position.offset();
+        this.chosen = position.epoch() < 0;
     }
 
     ShardWatch watch() {
@@ -75,12 +80,33 @@ final class ShardCursor {
         }
     }
 
-    boolean endsWait() {
-        return error != Errors.NONE || repositioned || (scan != null && scan.endsWait());
+    /** Reports a pass that has moved the client past records that retention deleted before it read them. */
+    void checkExpiry(SkippedRecords skipped, long nowNs) {
+        if (scan == null || position.offset() >= scan.expiredTo() || scan.error() != Errors.NONE) {
+            return;
+        }
+        long next = scan.next().offset();
+        overtaken = scan.committed()
+                .log()
+                .marks()
+                .trails()
+                .onRead(selection.expiryKey(), scan.expiredTo(), chosen ? 0 : position.offset(), next, next, nowNs);
+        if (overtaken) {
+            skipped.report(SkippedRecords.Cause.RETENTION, selection.logField() + " shard=" + watch.shardId());
+        }
     }
 
+    boolean isOvertaken() {
+        return overtaken;
+    }
+
+    boolean endsWait() {
+        return error != Errors.NONE || repositioned || overtaken || (scan != null && scan.endsWait());
+    }
+
+    /** Filters the batches that were read before a move. A scan that has yet to read omits moved partitions itself. */
     void dropMoved() {
-        if (scan != null) {
+        if (scan != null && scan.sizeInBytes() > 0) {
             ScannedBatches.Builder kept = new ScannedBatches.Builder();
             scan.batches().forEach((partition, kind, firstOffset, batch) -> {
                 if (!selection.hasMoved(partition)) {

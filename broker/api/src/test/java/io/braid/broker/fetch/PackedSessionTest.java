@@ -13,6 +13,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.FetchInterests;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -78,6 +79,7 @@ class PackedSessionTest {
             () -> hasLiveSession,
             shardId -> confirmed,
             new TopicNames(),
+            new SkippedRecords(NodeRuntime.SYSTEM),
             new ReplicaSelector(1, false),
             Runnable::run,
             UnpooledByteBufAllocator.DEFAULT,

@@ -5,6 +5,7 @@ import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicLimits;
 import io.micrometer.core.instrument.Meter;
@@ -70,6 +71,7 @@ public final class HealthChecks {
         history.evaluate(clockMs.getAsLong(), sample, () -> {
             checks.consumers();
             checks.fetchSessions();
+            checks.skippedRecords();
             checks.queues();
             checks.requests();
             checks.disks();
@@ -146,6 +148,20 @@ public final class HealthChecks {
                             broker,
                             "fetch sessions did not fit in the last 5 minutes, so their consumers are slow",
                             "raise " + (heap ? "the heap or " : "") + setting);
+                }
+            }
+        }
+
+        void skippedRecords() {
+            for (Meter reads : meters.all(Metric.FETCH_INCOMPLETE)) {
+                if (history.increase(reads.getId().toString(), MeterValues.value(reads), HOUR_MS) > 0) {
+                    SkippedRecords.Cause cause = SkippedRecords.Cause.valueOf(
+                            reads.getId().getTag("cause").toUpperCase(Locale.ROOT));
+                    report(
+                            Alert.RECORDS_SKIPPED,
+                            broker,
+                            "in the last hour, " + cause.problem,
+                            "find event=records_skipped in the broker's log, and " + cause.fix);
                 }
             }
         }

@@ -512,6 +512,13 @@ enum Metric {
             "sessions",
             "The number of fetch sessions that were rejected or evicted, by the setting that they exceeded.",
             "setting"),
+    FETCH_INCOMPLETE(
+            "braid.fetch.incomplete",
+            Kind.COUNTER,
+            "reads",
+            "The number of times that a reader of a view or scan missed records"
+                    + " (retention, old_format), or may miss them (added_partitions).",
+            "cause"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",
             Kind.GAUGE,

@@ -97,6 +97,11 @@ public final class NodeGauges {
         meters.counter(Metric.FETCH_SESSIONS_REJECTED, source::getAsLong, setting);
     }
 
+    /** Adds the source for the number of reads that missed records for one cause. */
+    public void bindIncompleteReads(String cause, LongSupplier source) {
+        meters.counter(Metric.FETCH_INCOMPLETE, source::getAsLong, cause);
+    }
+
     private synchronized long read(Level level) {
         return sources.get(level).getAsLong();
     }

@@ -123,6 +123,7 @@ class HealthChecksTest {
             case "BraidConnectionsRefused" -> new RequestMetrics(meters).connectionRejected("L");
             case "BraidFetchSessionsRejected" ->
                 meters.counter(Metric.FETCH_SESSIONS_REJECTED, () -> 1, "fetch.session.heap.percent");
+            case "BraidRecordsSkipped" -> meters.counter(Metric.FETCH_INCOMPLETE, () -> 1, "retention");
             case "BraidLogDirectoryReadOnly" -> new LogMetrics(meters).onWritable(Path.of("d"), false, 0);
             case "BraidDiskSlow" -> meters.gauge(Metric.DISK_SLOW, () -> 1, "d");
             case "BraidDiskLow" -> use(Metric.DISK_FREE, 9, Metric.DISK_SIZE, "d");

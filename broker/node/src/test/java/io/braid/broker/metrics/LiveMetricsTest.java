@@ -178,6 +178,10 @@ class LiveMetricsTest {
                 production.get(NodeGauges.class).getMethod("bindRejectedSessions", String.class, LongSupplier.class))) {
             gauges.bindRejectedSessions("sample", () -> 7);
         }
+        if (isCalled(
+                production.get(NodeGauges.class).getMethod("bindIncompleteReads", String.class, LongSupplier.class))) {
+            gauges.bindIncompleteReads("sample", () -> 7);
+        }
         if (isCalled(production
                 .get(NodeGauges.class)
                 .getMethod("bindCertificates", String.class, String.class, LongSupplier.class))) {

@@ -73,6 +73,7 @@ class MetricsPageTest {
         for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {
             metrics.gauges().bind(depth, "0", () -> 7);
         }
+        metrics.gauges().bindIncompleteReads("retention", () -> 0);
         metrics.gauges().bindRejectedSessions("fetch.session.heap.percent", () -> 0);
         metrics.gauges().bindCertificates("SSL", "ssl.keystore.location", () -> 0);
         metrics.topicFiles().bind(() -> 0, () -> 0, () -> 0, () -> 0);

@@ -17,6 +17,7 @@ public enum Alert {
     INTERNAL_ERRORS("BraidInternalErrors", false),
     CONNECTIONS_REFUSED("BraidConnectionsRefused", false),
     FETCH_SESSIONS_REJECTED("BraidFetchSessionsRejected", false),
+    RECORDS_SKIPPED("BraidRecordsSkipped", false),
     LOG_DIRECTORY_READ_ONLY("BraidLogDirectoryReadOnly", true),
     DISK_LOW("BraidDiskLow", false),
     DISK_FILLS_UP("BraidDiskFillsUp", false),

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -93,7 +94,7 @@ final class DeletedTopicSweep {
         background.execute(() -> {
             Set<Uuid> missing = new LinkedHashSet<>();
             Consumer<Uuid> check = topic -> {
-                if (!image.hasTopic(topic)) {
+                if (!image.hasTopic(topic) && !topic.equals(ExpiryMarks.TOPIC)) {
                     missing.add(topic);
                 }
             };

@@ -53,6 +53,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     private ViewMarks marks = new ViewMarks(0);
     private int marksEpoch = -1;
+    private long trailsTakenBelow;
 
     ShardReads(
             int shardId,
@@ -128,6 +129,10 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
             marksEpoch = replica.leaderEpoch();
             boolean started = log.epochs().latestEpoch() == marksEpoch;
             marks = new ViewMarks(entries.offsets().of(started ? log.epochs().latestStartLsn() : entries.nextLsn()));
+        }
+        if (trailsTakenBelow != replica.logStartsTakenBelow()) {
+            trailsTakenBelow = replica.logStartsTakenBelow();
+            marks.trails().onDeletion();
         }
         return marks;
     }

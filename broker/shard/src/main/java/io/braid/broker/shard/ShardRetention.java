@@ -4,6 +4,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
@@ -180,6 +181,14 @@ final class ShardRetention {
         List<LogStartAdvance> allowed = new ArrayList<>(wanted.size());
         for (LogStartAdvance one : wanted) {
             int row = log.partitions().find(one.topicIdMsb(), one.topicIdLsb(), one.partition());
+            if (ExpiryMarks.isMark(one)) {
+                // The marks follow the offsets that they describe.
+                if (!allowed.isEmpty()
+                        && (row < 0 || one.newLogStart() > log.partitions().logStartOffset(row))) {
+                    allowed.add(one);
+                }
+                continue;
+            }
             if (row < 0) {
                 continue;
             }

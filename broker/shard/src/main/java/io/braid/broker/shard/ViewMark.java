@@ -5,6 +5,7 @@ import java.lang.ref.SoftReference;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,8 @@ public final class ViewMark {
 
     /** The lifetime of cached record counts, which do not reflect later deletions. */
     private static final long COUNTS_TTL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long OMISSIONS_INTERVAL_NS = TimeUnit.MINUTES.toNanos(30);
 
     /** The number of the view's records in the offset range that ends at {@code endOffset}. */
     public record Count(long endOffset, long records) {}
@@ -65,6 +68,7 @@ public final class ViewMark {
 
     private SoftReference<ConcurrentSkipListMap<Long, Count>> counts = new SoftReference<>(null);
     private long countsSinceNs;
+    private OptionalLong omissionsCheckedNs = OptionalLong.empty();
 
     ViewMark(long unknownBelow) {
         this.unknownBelow = unknownBelow;
@@ -128,5 +132,14 @@ public final class ViewMark {
             countsSinceNs = nowNs;
         }
         return recent;
+    }
+
+    /** Returns whether to search for batches that the view omits. */
+    public synchronized boolean isOmissionCheckDue(long nowNs) {
+        return omissionsCheckedNs.isEmpty() || nowNs - omissionsCheckedNs.getAsLong() > OMISSIONS_INTERVAL_NS;
+    }
+
+    public synchronized void onOmissionsChecked(long nowNs) {
+        omissionsCheckedNs = OptionalLong.of(nowNs);
     }
 }

@@ -10,6 +10,7 @@ public final class ViewMarks {
     static final int MAX_VIEWS = 512;
 
     private final Map<Uuid, ViewMark> marks = new LinkedHashMap<>(16, 0.75f, true);
+    private final ReaderTrails trails = new ReaderTrails();
     private long unknownBelow;
 
     /**
@@ -30,5 +31,9 @@ public final class ViewMarks {
             eldest.remove();
         }
         return mark;
+    }
+
+    public ReaderTrails trails() {
+        return trails;
     }
 }

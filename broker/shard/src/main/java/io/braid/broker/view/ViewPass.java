@@ -33,6 +33,7 @@ final class ViewPass implements LogOrderReader.Sink {
     private byte[] decompressed = new byte[0];
 
     private long nextOffset;
+    private long firstFound = -1;
     private boolean stopped;
     private boolean held;
 
@@ -77,6 +78,11 @@ final class ViewPass implements LogOrderReader.Sink {
         return nextOffset;
     }
 
+    /** Returns the offset of the first batch with visible records, or -1. */
+    long firstFound() {
+        return firstFound;
+    }
+
     /** Returns whether the pass stopped before a record at or after {@link #nextOffset}. */
     boolean isStopped() {
         return stopped;
@@ -113,6 +119,7 @@ final class ViewPass implements LogOrderReader.Sink {
                 }
             }
         }
+        firstFound = firstFound < 0 ? next.offset() : firstFound;
         leaderEpoch = sharedLog.epochOf(next);
         long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
         boolean whole = asStored && selection == OffsetSelection.ALL && BatchHeader.baseOffset(stored, at) >= logStart;

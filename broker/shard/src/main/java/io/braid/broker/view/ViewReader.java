@@ -8,8 +8,10 @@ import io.braid.broker.shard.replica.LogStarts;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.OmittedBatches;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.records.BatchHeader;
@@ -36,6 +38,11 @@ public final class ViewReader {
     private final TopicNames names;
     private final ViewImage view;
     private final boolean committed;
+    private final int expiryKey;
+
+    /** Null unless this reader serves a consumer. */
+    private SkippedRecords skipped;
+
     private LogOrderReader log = new LogOrderReader();
 
     /** The shard's leader epoch at the last {@link #seek}. */
@@ -72,6 +79,13 @@ public final class ViewReader {
         this.names = names;
         this.view = view;
         this.committed = committed;
+        this.expiryKey = ExpiryKeys.ofView(view.prefix());
+    }
+
+    /** Makes this reader report the records that its consumer misses. */
+    public ViewReader reportingTo(SkippedRecords reports) {
+        skipped = reports;
+        return this;
     }
 
     /** Returns whether this reader is for the same view, with the same configuration and isolation level. */
@@ -151,6 +165,7 @@ public final class ViewReader {
         if (scannedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
+        long expiredTo = expiredTo(sharedLog);
         long gapEnd = Math.min(endOffset, mark(sharedLog).gapEnd(scannedTo));
         if (gapEnd > scannedTo) {
             scannedTo = gapEnd;
@@ -186,6 +201,9 @@ public final class ViewReader {
             } else {
                 packer.skipTo(pass.nextOffset(), behind, epoch);
             }
+            if (skipped != null && offset < expiredTo) {
+                checkExpiry(sharedLog, expiredTo, pass.firstFound() < 0 ? behind : pass.firstFound() + 1, behind);
+            }
             done = true;
             return packer.finish();
         } finally {
@@ -193,6 +211,50 @@ public final class ViewReader {
                 packer.drop();
             }
         }
+    }
+
+    long expiredTo(SharedLogSnapshot sharedLog) throws IOException {
+        return sharedLog.starts().expiryMark(expiryKey);
+    }
+
+    private void checkExpiry(SharedLogSnapshot sharedLog, long expiredTo, long first, long next) {
+        if (sharedLog.marks().trails().onRead(expiryKey, expiredTo, fromOffset, Math.min(first, next), next, nowNs())) {
+            skipped.report(
+                    SkippedRecords.Cause.RETENTION,
+                    "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset);
+        }
+    }
+
+    /** Reports a topic with records that the view cannot show, if the consumer is among the entries of their format. */
+    private void checkOmissions(SharedLogSnapshot sharedLog) throws IOException {
+        if (sharedLog.offsets().lsn(Math.max(0, fromOffset))
+                        >= sharedLog.offsets().countedFrom()
+                || !mark(sharedLog).isOmissionCheckDue(nowNs())) {
+            return;
+        }
+        ViewTopics topics = topics(sharedLog);
+        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+            OmittedBatches.find(
+                            sharedLog.entries(),
+                            (msb, lsb, partition, lastOffset) ->
+                                    topics.contains(msb, lsb) && lastOffset >= starts.of(msb, lsb, partition))
+                    .flatMap(image.get()::topic)
+                    .ifPresent(topic -> skipped.report(
+                            SkippedRecords.Cause.OLD_FORMAT,
+                            "view=" + view.name() + " shard=" + sharedLog.shardId() + " topic=" + topic.name()));
+        } catch (CorruptBatchException e) {
+            // The batch may belong to another topic. A fetch that needs it reports it.
+        }
+        mark(sharedLog).onOmissionsChecked(nowNs());
+    }
+
+    /** Returns the view's high watermark, given the shard's. A consumer that starts there has passed all expired records. */
+    long highWatermark(SharedLogSnapshot sharedLog, long committedOffset) throws IOException {
+        if (skipped != null) {
+            checkOmissions(sharedLog);
+        }
+        long expiredTo = Math.min(committedOffset, expiredTo(sharedLog));
+        return Math.max(expiredTo, ends(sharedLog).highWatermark(committedOffset));
     }
 
     private long readLog(SharedLogSnapshot sharedLog, long endOffset, ViewTopics topics, ViewPass pass)
@@ -221,7 +283,7 @@ public final class ViewReader {
     /** Returns the view's last stable offset, given the shard's high watermark. */
     long stableOffset(SharedLogSnapshot sharedLog, long committedOffset) throws IOException {
         ViewEnds ends = ends(sharedLog);
-        long end = ends.highWatermark(committedOffset);
+        long end = highWatermark(sharedLog, committedOffset);
         long firstHeld = sharedLog.decided()
                 ? end
                 : new ViewTransactions(shards, sharedLog).firstHeld(topics(sharedLog), sharedLog.offsets(), end);

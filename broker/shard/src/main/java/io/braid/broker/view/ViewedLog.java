@@ -31,7 +31,17 @@ public final class ViewedLog implements ReadableRecords {
 
     /** Returns the offset after the view's last record, given the shard's high watermark. May block. */
     public long highWatermark(long shardHighWatermark) throws IOException {
-        return reader.ends(sharedLog).highWatermark(shardHighWatermark);
+        return reader.highWatermark(sharedLog, shardHighWatermark);
+    }
+
+    /** Records that a client has looked up an offset, so that it has not lost the records that have already expired. */
+    public void onLookup(long offset) {
+        sharedLog.marks().trails().onLookup(offset);
+    }
+
+    /** Returns the offset after the last record that retention has deleted, or 0 if that precedes the read. May block. */
+    public long expiredEndOffset() throws IOException {
+        return reader.expiredTo(sharedLog);
     }
 
     /** Returns random access to the records. May block. */

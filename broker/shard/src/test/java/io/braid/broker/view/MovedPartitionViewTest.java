@@ -64,6 +64,7 @@ class MovedPartitionViewTest {
             .switched(0, 2);
 
     private final TopicNames names = new TopicNames();
+    private final SkippedRecords skipped = new SkippedRecords(NodeRuntime.SYSTEM);
     private LogDirectory directory;
     private SharedLog log;
     private ClusterImage image = ClusterImage.EMPTY;
@@ -120,6 +121,27 @@ class MovedPartitionViewTest {
         assertThat(sources(view(Map.of()))).containsExactly("own 1 0", "own 1 1", "own 1 2");
     }
 
+    @Test
+    void oldBatchWithoutRoomForItsOffsetsIsReported() throws IOException {
+        publish(TOPIC);
+        long end = view(Map.of()).highWatermark(view(Map.of()).nextOffset());
+        assertThat(skipped.count(SkippedRecords.Cause.OLD_FORMAT)).isZero();
+        SimpleRecord[] records = new SimpleRecord[65_537];
+        Arrays.fill(records, new SimpleRecord(60, new byte[0]));
+        EntryBatch entries = new EntryBatch();
+        entries.addBatch(
+                log.partitions().findOrAdd(TOPIC.idMsb(), TOPIC.idLsb(), 0),
+                SHARD_EPOCH,
+                MemoryRecords.withRecords(0, Compression.NONE, SHARD_EPOCH, records)
+                        .buffer());
+        log.append(entries, 60);
+
+        ViewedLog view = view(Map.of());
+
+        assertThat(view.highWatermark(view.nextOffset())).isEqualTo(end);
+        assertThat(skipped.count(SkippedRecords.Cause.OLD_FORMAT)).isOne();
+    }
+
     /** Appends one record and returns its offset in the view. */
     private long append(int storedAs, long timestampMs) throws IOException {
         int row = log.partitions().findOrAdd(TOPIC.idMsb(), TOPIC.idLsb(), storedAs);
@@ -159,6 +181,7 @@ class MovedPartitionViewTest {
                         names,
                         new ViewImage(view),
                         false)
+                .reportingTo(skipped)
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

@@ -159,7 +159,7 @@ final class KeyReading {
                 newest.records().subList(0, Math.min(count, newest.records().size())));
         Collections.reverse(records);
         KeyPosition next = new KeyPosition(page.next().topicId(), end);
-        return new Found(new KeyPage(List.of(), next, false, page.pending(), page.version(), -1, -1), records);
+        return new Found(new KeyPage(List.of(), next, false, page.pending(), false, page.version(), -1, -1), records);
     }
 
     private Response history(byte[] key, Found found, boolean backward, int limit) {
@@ -230,6 +230,9 @@ final class KeyReading {
         }
         if (page.pending()) {
             out.writeBooleanField("openTransaction", true);
+        }
+        if (page.overtaken()) {
+            out.writeBooleanField("overtaken", true);
         }
     }
 

@@ -40,6 +40,7 @@ final class RecordReading {
     private long scannedRecords;
     private boolean fromStart;
     private boolean overQuota;
+    private Set<ScanWarning> warnings = Set.of();
     private int nextBytes = FIRST_BYTES;
 
     private RecordReading(RecordSource source, RecordQuery query, RecordDecoder decoder) {
@@ -54,6 +55,11 @@ final class RecordReading {
         RecordReading reading = new RecordReading(source, query, decoder);
         return range(source, query.start(), query.partitions()).thenCompose(range -> {
             reading.fromStart = range.fromStart();
+            query.start().positions().forEach((partition, offset) -> {
+                if (offset < range.from().getOrDefault(partition, 0L)) {
+                    reading.warnings = Set.of(ScanWarning.RECORDS_DELETED);
+                }
+            });
             reading.merge = new RecordMerge(range.from(), range.ends());
             return reading.step();
         });
@@ -220,6 +226,6 @@ final class RecordReading {
         return page.toResponse(
                 next,
                 Positions.text(next),
-                new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), Set.of()));
+                new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings));
     }
 }

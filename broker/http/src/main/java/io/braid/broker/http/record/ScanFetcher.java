@@ -105,6 +105,9 @@ final class ScanFetcher {
     private void onScanned(int leader, List<ShardLane> lanes, ScanFetchResponse.Result result) {
         movedDigests.put(leader, result.movedDigest());
         result.moved().stream().forEach(progress::onMoved);
+        if (result.overtaken()) {
+            progress.warn(ScanWarning.RECORDS_DELETED);
+        }
         for (int i = 0; i < lanes.size(); i++) {
             ScanFetchResponse.Shard shard = result.shards().get(i);
             if (shard.error() == Errors.NONE) {
@@ -136,6 +139,8 @@ final class ScanFetcher {
         if (fetched.error() == Errors.NONE) {
             if (from < lane.offset()) {
                 progress.warn(ScanWarning.LOG_TRUNCATED);
+            } else if (from > lane.offset() && lane.offset() > 0) {
+                progress.warn(ScanWarning.RECORDS_DELETED);
             }
             receivedBytes += fetched.sizeBytes();
             lane.onResponse(from, fetched);

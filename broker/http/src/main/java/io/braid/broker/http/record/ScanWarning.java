@@ -12,6 +12,7 @@ enum ScanWarning {
             + " of the partitions have moved, so some are omitted. Select fewer partitions to read them."),
     RECORDS_REPEATED(
             "Earlier records may appear, because a partition has moved, the cluster has failed over, or the last record read was deleted."),
+    RECORDS_DELETED("Records after the cursor were deleted before they were read."),
     LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist.");
 
     private final String message;

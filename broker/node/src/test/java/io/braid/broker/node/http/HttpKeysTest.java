@@ -477,4 +477,22 @@ class HttpKeysTest {
         assertThat(reply.status()).as(reply.text()).isEqualTo(status);
         assertThat(reply.text()).contains(cause);
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 100})
+    void overtakenCursorIsMarkedOnce(int partitions) throws Exception {
+        String topic = create("overtaken-" + partitions, partitions, INDEX);
+        fill(topic, 6, 1, "");
+        String history = topic + "/keys/a?from=";
+        String behind = ok(http.get(history + "earliest&limit=1")).get("cursor").asText();
+        String current = ok(http.get(history + "earliest")).get("cursor").asText();
+        ok(http.send("DELETE", topic + "/records?before=latest", ""));
+
+        JsonNode page = ok(http.get(history + behind));
+
+        assertThat(page.path("overtaken").asBoolean()).isTrue();
+        for (String from : List.of("earliest", current, page.get("cursor").asText())) {
+            assertThat(ok(http.get(history + from)).has("overtaken")).as(from).isFalse();
+        }
+    }
 }

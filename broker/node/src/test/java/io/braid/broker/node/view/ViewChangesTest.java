@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -107,6 +108,34 @@ class ViewChangesTest {
             }
             assertThat(values).containsExactly("after");
         }
+    }
+
+    @Test
+    void addedPartitionIsReportedOnlyForAConsumerWithoutAGroup() throws Exception {
+        create("grown.a", 2);
+        createView("grown");
+        send("grown.a", "k", "before");
+        TestHttpClient http = new TestHttpClient(cluster.node(2).adminAddress());
+        try (var alone = cluster.node(1).consumer();
+                var member = cluster.node(1).consumer("group.id", "grown")) {
+            for (var consumer : List.of(alone, member)) {
+                consumer.assign(consumer.partitionsFor("grown").stream()
+                        .map(each -> new TopicPartition("grown", each.partition()))
+                        .toList());
+                awaitLong("the consumer reads")
+                        .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
+            }
+
+            create("grown.b", 1);
+
+            Waits.await("the consumer is reported")
+                    .untilAsserted(() -> assertThat(http.get("/metrics").text())
+                            .containsPattern("braid_fetch_incomplete_total\\S*added_partitions\\S* 1"));
+        }
+        cluster.admin()
+                .deleteTopics(List.of("grown", "grown.a", "grown.b"))
+                .all()
+                .get();
     }
 
     @Test

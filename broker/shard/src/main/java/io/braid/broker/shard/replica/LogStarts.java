@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionState;
@@ -27,6 +28,14 @@ public final class LogStarts {
     LogStarts(TableSnapshot partitions, Map<Key, Long> uncommitted) {
         this.partitions = partitions;
         this.uncommitted = uncommitted;
+    }
+
+    /** Returns one of the {@link ExpiryMarks}, or 0. May block, and fails like {@link Reader#of}. */
+    public long expiryMark(int key) throws IOException {
+        try (Reader reader = reader()) {
+            return reader.of(
+                    ExpiryMarks.TOPIC.getMostSignificantBits(), ExpiryMarks.TOPIC.getLeastSignificantBits(), key);
+        }
     }
 
     /** Returns a reader for one pass over the log. */

@@ -1,0 +1,198 @@
+package io.braid.broker.node.view;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.node.RawScanner;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import io.braid.protocol.scan.PartitionOffset;
+import io.braid.protocol.scan.PatternSlots;
+import io.braid.protocol.scan.RangeSet;
+import io.braid.protocol.scan.ScanFetchRequest;
+import io.braid.protocol.scan.ScanFetchResponse;
+import io.braid.protocol.scan.ShardPosition;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The broker reports the readers of views and scans that miss records, and no others. */
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SkippedRecordsTest {
+    private Path data;
+    private TestNode node;
+    private TestHttpClient http;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        data = directory;
+        node = TestNode.start(
+                data,
+                "shards.per.pool",
+                "1",
+                "log.retention.check.interval.ms",
+                "50",
+                "transaction.state.log.num.partitions",
+                "1");
+        http = new TestHttpClient(node.adminAddress());
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void overtakenReaderOfAViewIsReportedAfterARestart() throws Exception {
+        create("short.a", 1);
+        create("short.kept", 1);
+        createView("short");
+        write("short.a");
+        String behind = cursor("short", "earliest");
+        write("short.kept", "short.kept", "short.a");
+        String current = cursor("short", behind);
+        expire("short.a");
+        node.close();
+        start(data);
+        write("short.kept");
+
+        assertThat(read("short", current).get("records")).hasSize(1);
+        assertThat(read("short", "last:2").get("records")).hasSize(2);
+        assertThat(read("short", cursor("short", "earliest&limit=1")).get("records"))
+                .hasSize(2);
+        assertThat(reports("retention")).isZero();
+
+        assertThat(read("short", behind).get("records")).hasSize(3);
+        assertThat(reports("retention")).isOne();
+        Waits.awaitLong("the health issue appears")
+                .until(() -> http.get("/v1/overview").text().contains("BraidRecordsSkipped"));
+    }
+
+    @Test
+    void expiredMarkersAbortedRecordsAndOtherTopicsAreNoLoss() throws Exception {
+        create("quiet.a", 1);
+        create("unrelated", 1);
+        createView("quiet");
+        long before = reports("retention");
+        String current;
+        try (var producer = node.producer("transactional.id", "quiet")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("quiet.a", new byte[1])).get();
+            producer.commitTransaction();
+            current = Waits.await("the record is stable")
+                    .until(
+                            () -> read("quiet", "earliest"),
+                            page -> page.get("records").size() == 1)
+                    .get("cursor")
+                    .asText();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("quiet.a", new byte[1])).get();
+            producer.abortTransaction();
+        }
+        create("quiet.b", 1);
+        write("unrelated", "quiet.b");
+        expire("quiet.a");
+        expire("unrelated");
+
+        assertThat(read("quiet", current).get("records")).hasSize(1);
+        assertThat(reports("retention")).isEqualTo(before);
+    }
+
+    @Test
+    void overtakenScansAndCursorsAreReported() throws Exception {
+        create("wide", 300);
+        write("wide");
+        String behind = cursor("wide", "earliest");
+        String narrow = cursor("wide", "earliest&partition=0");
+        try (RawScanner scanner = new RawScanner(node, "wide")) {
+            ShardPosition ofPattern = scanPattern(scanner, scanner.positions.get(0))
+                    .shards()
+                    .get(0)
+                    .next();
+            write("wide");
+            String current = cursor("wide", behind);
+            expire("wide");
+            long before = reports("retention");
+
+            assertThat(read("wide", "earliest").has("warnings")).isFalse();
+            assertThat(read("wide", current).has("warnings")).isFalse();
+            scanner.locate(false, new PartitionOffset(0, 2, -1));
+            assertThat(reports("retention")).isEqualTo(before);
+
+            assertThat(read("wide", behind).findValuesAsText("code")).containsExactly("RECORDS_DELETED");
+            assertThat(scanPattern(scanner, ofPattern).overtaken()).isTrue();
+            scanner.locate(false, new PartitionOffset(0, 1, -1));
+            assertThat(reports("retention")).isEqualTo(before + 3);
+            assertThat(read("wide", narrow + "&partition=0").findValuesAsText("code"))
+                    .containsExactly("RECORDS_DELETED");
+        }
+    }
+
+    private static ScanFetchResponse.Result scanPattern(RawScanner scanner, ShardPosition from) {
+        var all = new ScanFetchRequest.Selection(
+                Uuid.ZERO_UUID, RangeSet.range(0, PatternSlots.COUNT), 0, List.of(from), "wi.*", 0);
+        return scanner.send(0, List.of(all)).join().results().get(0);
+    }
+
+    private void create(String topic, int partitions) throws Exception {
+        ok(http.post("/v1/topics", "{'name': '" + topic + "', 'partitions': " + partitions + "}"));
+    }
+
+    private void createView(String name) throws Exception {
+        ok(http.post("/v1/topics", "{'name': '" + name + "', 'settings': {'view.of': '" + name + ".'}}"));
+    }
+
+    private void write(String... topics) throws Exception {
+        for (String topic : topics) {
+            ok(http.post("/v1/topics/" + topic + "/records", "{'records': [{'value': 'v', 'partition': 0}]}"));
+        }
+    }
+
+    private void expire(String topic) throws Exception {
+        ok(http.send(
+                "PATCH",
+                "/v1/topics/" + topic,
+                "{\"settings\": {\"retention.ms\": \"1\"}}",
+                "content-type",
+                "application/json"));
+        TopicPartition first = new TopicPartition(topic, 0);
+        try (var consumer = node.consumer()) {
+            Waits.await("the records have expired")
+                    .until(() -> consumer.beginningOffsets(List.of(first)).equals(consumer.endOffsets(List.of(first))));
+        }
+    }
+
+    private JsonNode read(String topic, String from) throws Exception {
+        return ok(http.get("/v1/topics/" + topic + "/records?from=" + from)).json();
+    }
+
+    private String cursor(String topic, String from) throws Exception {
+        return read(topic, from).get("cursor").asText();
+    }
+
+    private long reports(String cause) throws Exception {
+        String line = http.get("/metrics")
+                .text()
+                .lines()
+                .filter(one -> one.startsWith("braid_fetch_incomplete_total") && one.contains(cause))
+                .findFirst()
+                .orElseThrow();
+        return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    }
+
+    private static TestHttpClient.Reply ok(TestHttpClient.Reply reply) {
+        assertThat(reply.status()).as(reply.text()).isLessThan(300);
+        return reply;
+    }
+}

@@ -1,0 +1,129 @@
+package io.braid.broker.view;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
+import io.braid.image.TopicImage;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.retention.ExpiryMarks;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Chooses the selections that get {@link ExpiryMarks}: all views, all wide topics, and the patterns and other topics that
+ * clients have scanned on this broker. The keys are stored in the logs, so their hash must not change. Thread-safe.
+ */
+public final class ExpiryKeys {
+    /** Clients scan a topic of up to this many partitions only if they are configured to. */
+    private static final int NARROW_PARTITIONS = 256;
+
+    private static final int MAX_SCANNED = 256;
+
+    private final Map<Integer, Predicate<TopicImage>> scanned = new LinkedHashMap<>(16, 0.75f, true);
+
+    static int ofView(String prefix) {
+        return hash("view " + prefix);
+    }
+
+    public static int ofTopic(Uuid id) {
+        return hash("topic " + id);
+    }
+
+    public static int ofPattern(String regex) {
+        return hash("pattern " + regex);
+    }
+
+    private static int hash(String selection) {
+        CRC32C crc = new CRC32C();
+        crc.update(selection.getBytes(StandardCharsets.UTF_8));
+        return (int) (crc.getValue() % PartitionKey.FIRST_MOVED);
+    }
+
+    public void onScan(TopicImage topic) {
+        if (topic.partitionCount() <= NARROW_PARTITIONS) {
+            Uuid id = topic.id();
+            remember(ofTopic(id), other -> other.id().equals(id));
+        }
+    }
+
+    public void onScan(String regex, Predicate<String> matches) {
+        remember(ofPattern(regex), topic -> matches.test(topic.name()));
+    }
+
+    private synchronized void remember(int key, Predicate<TopicImage> selects) {
+        scanned.put(key, selects);
+        if (scanned.size() > MAX_SCANNED) {
+            scanned.remove(scanned.keySet().iterator().next());
+        }
+    }
+
+    private synchronized Map<Integer, Predicate<TopicImage>> scanned() {
+        return new HashMap<>(scanned);
+    }
+
+    /** Returns the selections for one retention check, which one thread at a time may use. */
+    public ExpiryMarks.Selections in(ClusterImage image) {
+        return new Lookup(image, scanned());
+    }
+
+    /** Remembers the keys of the last topic, because retention visits the partitions in order. */
+    private static final class Lookup implements ExpiryMarks.Selections {
+        private final ClusterImage image;
+        private final Map<Integer, Predicate<TopicImage>> scanned;
+        private final Set<String> prefixes = new HashSet<>();
+        private final BitSet prefixLengths = new BitSet();
+        private final List<Integer> ofViews = new ArrayList<>();
+        private final List<Integer> all = new ArrayList<>();
+        private TopicImage topic;
+
+        Lookup(ClusterImage image, Map<Integer, Predicate<TopicImage>> scanned) {
+            this.image = image;
+            this.scanned = scanned;
+            image.views().forEach(view -> prefixes.add(view.prefix()));
+            prefixes.forEach(prefix -> prefixLengths.set(prefix.length()));
+        }
+
+        @Override
+        public List<Integer> including(Uuid topicId, int storedAs, long offset) {
+            if (topic == null || !topic.id().equals(topicId)) {
+                load(image.peekTopic(topicId).orElseThrow());
+            }
+            int partition = topic.relocations().partitionOf(storedAs);
+            Relocation moved = partition < 0 ? null : topic.relocations().get(partition);
+            if (partition < 0 || (moved != null && offset < moved.viewFrom(storedAs))) {
+                return List.of();
+            }
+            return topic.hasMoved(partition) ? ofViews : all;
+        }
+
+        private void load(TopicImage next) {
+            topic = next;
+            String name = topic.name();
+            ofViews.clear();
+            prefixLengths.stream()
+                    .filter(length -> length <= name.length())
+                    .mapToObj(length -> name.substring(0, length))
+                    .filter(prefixes::contains)
+                    .forEach(prefix -> ofViews.add(ofView(prefix)));
+            all.clear();
+            all.addAll(ofViews);
+            if (topic.partitionCount() > NARROW_PARTITIONS) {
+                all.add(ofTopic(topic.id()));
+            }
+            scanned.forEach((key, selects) -> {
+                if (selects.test(topic)) {
+                    all.add(key);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.braid.broker.view;
+
+import io.braid.protocol.runtime.NodeRuntime;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts and logs the reads of views and scans that miss records. They get no error, because a client would then reset its
+ * position in the entire shard, and also skip or repeat the records of all other partitions. Thread-safe.
+ */
+public final class SkippedRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(SkippedRecords.class);
+    private static final int MAX_LINES_PER_MINUTE = 64;
+
+    /** The values of the metric's label. */
+    public enum Cause {
+        RETENTION(
+                "a reader of a view or scan continued after records that were deleted before it read them",
+                "raise the retention or add consumers"),
+        OLD_FORMAT("a view omitted records that an early release had stored", "read those topics directly"),
+        ADDED_PARTITIONS(
+                "a view gained partitions, which its running consumers miss unless they have a group",
+                "make those consumers read the new partitions from offset 0");
+
+        public final String problem;
+        public final String fix;
+
+        Cause(String problem, String fix) {
+            this.problem = problem;
+            this.fix = fix;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final NodeRuntime runtime;
+    private final Map<Cause, Long> counts = new EnumMap<>(Cause.class);
+    private final Set<String> logged = new HashSet<>();
+    private long minute;
+
+    public SkippedRecords(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** Reports one read, which {@code fields} describes as key=value pairs. */
+    public synchronized void report(Cause cause, String fields) {
+        counts.merge(cause, 1L, Long::sum);
+        long now = TimeUnit.NANOSECONDS.toMinutes(runtime.nowNs());
+        if (now != minute) {
+            minute = now;
+            logged.clear();
+        }
+        if (logged.size() < MAX_LINES_PER_MINUTE && logged.add(cause + fields)) {
+            LOG.warn("event=records_skipped cause={} {}", cause.label(), fields.replaceAll("\\p{Cntrl}", "?"));
+        }
+    }
+
+    public synchronized long count(Cause cause) {
+        return counts.getOrDefault(cause, 0L);
+    }
+}

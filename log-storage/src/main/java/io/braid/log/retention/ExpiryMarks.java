@@ -1,0 +1,103 @@
+package io.braid.log.retention;
+
+import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.index.BatchCursor;
+import io.braid.log.index.BatchLocation;
+import io.braid.log.index.PartitionIndex;
+import io.braid.log.read.LogOffsets;
+import io.braid.log.read.PartitionView;
+import io.braid.log.read.PartitionViews;
+import io.braid.log.table.PartitionState;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Records how far retention has deleted the records of a view or scan. Such a reader has one position in the entire log,
+ * which cannot be compared with the log start offsets of partitions.
+ *
+ * <p>An <em>expiry mark</em> is the log-wide offset after the last expired record of one selection. It is stored as the
+ * log start offset of an empty partition of {@link #TOPIC}, so it is replicated and recovered with the deletion itself.
+ * Used by one thread at a time; blocks.
+ */
+public final class ExpiryMarks {
+    /** No topic has this id. Its high half is "BRAIDEXP". */
+    public static final Uuid TOPIC = new Uuid(0x4252414944455850L, 0);
+
+    /** Finds the selections that include a batch. */
+    public interface Selections {
+        /** Returns the partitions of {@link #TOPIC} that hold their marks. */
+        List<Integer> including(Uuid topic, int storedAs, long offset);
+    }
+
+    private record Expired(PartitionView partition, BatchLocation batch, long indexedLsn) {
+        boolean follows(Expired other) throws IOException {
+            if (indexedLsn >= 0 || other.indexedLsn >= 0) {
+                return lsn() > other.lsn();
+            }
+            return batch.segment() == other.batch.segment()
+                    ? batch.position() > other.batch.position()
+                    : batch.segment() > other.batch.segment();
+        }
+
+        long lsn() throws IOException {
+            try {
+                return indexedLsn >= 0
+                        ? indexedLsn
+                        : partition.lsnOf(batch.baseOffset()).orElse(0);
+            } catch (CorruptBatchException e) {
+                return 0; // Retention must still delete the batch.
+            }
+        }
+    }
+
+    private final PartitionViews views;
+    private final LogOffsets offsets;
+    private final Selections selections;
+    private final Map<Integer, Expired> last = new TreeMap<>();
+
+    ExpiryMarks(PartitionViews views, LogOffsets offsets, Selections selections) {
+        this.views = views;
+        this.offsets = offsets;
+        this.selections = selections;
+    }
+
+    public static boolean isMark(LogStartAdvance advance) {
+        return advance.topicIdMsb() == TOPIC.getMostSignificantBits()
+                && advance.topicIdLsb() == TOPIC.getLeastSignificantBits();
+    }
+
+    /** Notes that a partition's records below an offset have expired. */
+    void add(PartitionState state, PartitionIndex index, long newLogStart) throws IOException {
+        List<Integer> keys = selections.including(state.topicId(), state.partition(), newLogStart - 1);
+        if (keys.isEmpty()) {
+            return;
+        }
+        PartitionView partition = views.of(state);
+        BatchLocation batch =
+                partition.lastRecordsBelow(newLogStart, state.aborted()).orElse(null);
+        if (batch == null) {
+            return;
+        }
+        BatchCursor row = index.from(batch.baseOffset());
+        Expired expired = new Expired(partition, batch, row.next() ? row.lsn() : -1);
+        for (int key : keys) {
+            if (!last.containsKey(key) || expired.follows(last.get(key))) {
+                last.put(key, expired);
+            }
+        }
+    }
+
+    /** Adds the marks since the last call. Only these batches need an LSN, which may cost a read from the disk. */
+    void drainTo(List<LogStartAdvance> advances) throws IOException {
+        for (Map.Entry<Integer, Expired> mark : last.entrySet()) {
+            BatchLocation batch = mark.getValue().batch();
+            long end = offsets.of(mark.getValue().lsn()) + batch.lastOffset() - batch.baseOffset() + 1;
+            advances.add(new LogStartAdvance(
+                    TOPIC.getMostSignificantBits(), TOPIC.getLeastSignificantBits(), mark.getKey(), end));
+        }
+        last.clear();
+    }
+}
