@@ -1,6 +1,7 @@
 package io.braid.broker.authentication;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.audit.AuditLog;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.CommandResult;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -23,6 +25,8 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles AlterUserScramCredentials, which sets and deletes passwords. A request may name a user once per mechanism, as
@@ -30,6 +34,8 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 final class AlterUserScramCredentialsHandler
         implements RespondingHandler<AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AlterUserScramCredentialsHandler.class);
 
     private final MetadataSource metadata;
 
@@ -63,9 +69,23 @@ final class AlterUserScramCredentialsHandler
                             error = item.ok() ? ApiError.NONE : new ApiError(item.error(), item.message());
                         }
                         results.put(user, error);
+                        warnOfRevoked(image, user, changes.get(user).keySet());
                     }
                     return response(results);
                 });
+    }
+
+    /** Logs the mechanisms that the controller has deleted, because a successful response has no message. */
+    private void warnOfRevoked(ClusterImage before, String user, Set<ScramMechanism> changed) {
+        for (ScramMechanism mechanism : ScramUsers.mechanisms(before, user).keySet()) {
+            if (!changed.contains(mechanism)
+                    && ScramUsers.credential(metadata.image(), user, mechanism).isEmpty()) {
+                LOG.warn(
+                        "event=credential_revoked user={} mechanism={} reason=\"the password was replaced for the other mechanism; set both to keep both\"",
+                        AuditLog.quoted(user),
+                        mechanism.mechanismName());
+            }
+        }
     }
 
     @Override
