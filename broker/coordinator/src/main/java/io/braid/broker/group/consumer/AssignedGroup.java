@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
@@ -316,16 +317,9 @@ public abstract class AssignedGroup implements ConsumerGroup {
                             : before.with(subscribed.subscription()));
         } else if (record instanceof Reconciled reconciled) {
             Member before = members.get(reconciled.subject());
-            put(
-                    before,
-                    new Member(
-                            reconciled.subject(),
-                            before == null ? MemberSubscription.NONE : before.subscription(),
-                            reconciled.epoch(),
-                            reconciled.previousEpoch(),
-                            reconciled.state(),
-                            reconciled.assigned(),
-                            reconciled.pendingRevocation()));
+            Member now = reconciled.toMember(before == null ? MemberSubscription.NONE : before.subscription());
+            put(before, now);
+            ownershipEpochs.get(now.memberId()).restore(now, reconciled.history());
         } else if (record instanceof Targeted targeted) {
             footprint.onTarget(targets.put(targeted.subject(), targeted.target()), targeted.target());
         } else if (record instanceof TargetsComplete complete) {
@@ -386,6 +380,14 @@ public abstract class AssignedGroup implements ConsumerGroup {
         }
     }
 
+    /** Adds the epochs since which the member has owned its partitions. Share groups commit no offsets, and need none. */
+    Reconciled withHistory(Reconciled record) {
+        OwnershipEpochs epochs = ownershipEpochs.get(record.subject());
+        return epochs == null || type() == GroupType.SHARE
+                ? record
+                : record.with(epochs.historyAfter(record.toMember(MemberSubscription.NONE)));
+    }
+
     private static int unstable(Member member) {
         return member != null && member.state() != MemberState.STABLE ? 1 : 0;
     }
@@ -398,7 +400,7 @@ public abstract class AssignedGroup implements ConsumerGroup {
         }
         for (Member member : members.values()) {
             records.accept(new Subscribed(groupId, member.memberId(), member.subscription()));
-            records.accept(Reconciled.of(groupId, member));
+            records.accept(withHistory(Reconciled.of(groupId, member)));
         }
         targets.forEach((memberId, target) -> records.accept(new Targeted(groupId, memberId, target)));
 

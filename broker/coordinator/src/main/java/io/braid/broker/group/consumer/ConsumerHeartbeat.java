@@ -171,7 +171,12 @@ final class ConsumerHeartbeat {
         }
         updater.resolveRegexes();
         updater.assign();
-        Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
+        Member member = group.member(memberId);
+        boolean released = owned == null
+                && group.unconfirmed()
+                        .hasNothingToRelease(member, updater.context().image());
+        Member now = updater.reconcile(member, released ? member.assigned() : owned, otherTopics);
+        group.unconfirmed().onHeartbeat(member, now, owned);
         membership.renewDeadlines(before, now);
         return now;
     }

@@ -9,6 +9,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +31,9 @@ import java.util.Optional;
  *                                              bytes)
  * 18    Reconciled       member id           member epoch signed (-2 for a static member that will return), previous
  *                                              epoch signed, state byte (0 stable, 1 must revoke, 2 waiting for
- *                                              others), assigned partition set, partition set to revoke
+ *                                              others), assigned partition set, partition set to revoke. Tag 0 lists
+ *                                              (epoch varint, partition set gained in that epoch), oldest first; the
+ *                                              first set is empty and stands for all other partitions
  * 19    Targeted         member id           partition set
  * 20    TargetsComplete                      assignment epoch varint
  * 21    RegexResolved    regular expression  sorted list of topic strings. From level 15, it can instead have one
@@ -96,6 +99,12 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
                     case TARGETS_COMPLETE -> new TargetsComplete(groupId, value.readVarint());
                     default -> new RegexResolved(groupId, subject, value.readList(ByteReader::readString));
                 };
+        if (record instanceof Reconciled reconciled) {
+            List<Reconciled.Gain> history = new ArrayList<>();
+            value.readTaggedFields(field -> history.addAll(
+                    field.readList(in -> new Reconciled.Gain(in.readVarint(), PartitionSetCodec.read(in)))));
+            return reconciled.with(history);
+        }
         value.skipTaggedFields();
         return record;
     }
@@ -188,8 +197,31 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
             int previousEpoch,
             MemberState state,
             PartitionSet assigned,
-            PartitionSet pendingRevocation)
+            PartitionSet pendingRevocation,
+            List<Gain> history)
             implements ConsumerRecord {
+        /** The partitions that the member has owned since an epoch. The first gain omits them, and stands for all others. */
+        public record Gain(int epoch, PartitionSet partitions) {}
+
+        public Reconciled(
+                String groupId,
+                String subject,
+                int epoch,
+                int previousEpoch,
+                MemberState state,
+                PartitionSet assigned,
+                PartitionSet pendingRevocation) {
+            this(groupId, subject, epoch, previousEpoch, state, assigned, pendingRevocation, List.of());
+        }
+
+        Reconciled with(List<Gain> gains) {
+            return new Reconciled(
+                    groupId, subject, epoch, previousEpoch, state, assigned, pendingRevocation, List.copyOf(gains));
+        }
+
+        Member toMember(MemberSubscription subscription) {
+            return new Member(subject, subscription, epoch, previousEpoch, state, assigned, pendingRevocation);
+        }
 
         public static Reconciled of(String groupId, Member member) {
             return new Reconciled(
@@ -214,7 +246,18 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
             out.writeByte(state.ordinal());
             PartitionSetCodec.write(out, assigned);
             PartitionSetCodec.write(out, pendingRevocation);
-            out.writeNoTaggedFields();
+            if (history.isEmpty()) {
+                out.writeNoTaggedFields();
+                return;
+            }
+            ByteWriter field = new ByteWriter();
+            field.writeList(history, (to, gain) -> {
+                to.writeVarint(gain.epoch());
+                PartitionSetCodec.write(to, gain.partitions());
+            });
+            out.writeVarint(1); // one tagged field
+            out.writeVarint(0); // its tag
+            out.writeBytes(field.toByteArray());
         }
     }
 

@@ -110,14 +110,15 @@ final class GroupUpdater extends Rebalancer {
             return member;
         }
         ClusterImage image = context.image();
-        // The target may be older than the subscription. Deleted topics are dropped by the next target assignment.
+        // The target may be older than the subscription. A deleted topic stays only with its owner, until the next
+        // target.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
             if (PatternSlots.isId(id)) {
                 return group.slots().accepts(member.memberId())
                         && id.equals(PatternSlots.id(member.subscription().regex()));
             }
             TopicImage topic = image.topic(id).orElse(null);
-            return topic == null || group.subscribes(member, topic);
+            return topic == null ? !member.assigned().get(id).isEmpty() : group.subscribes(member, topic);
         });
         Member next = Reconciler.step(member, group.assignmentEpoch(), target, owned, this::free, subscriptionChanged);
         if (!next.equals(member)) {

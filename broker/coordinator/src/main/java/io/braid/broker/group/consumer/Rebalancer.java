@@ -34,7 +34,8 @@ public class Rebalancer {
     }
 
     public void write(ConsumerRecord record) {
-        context.write(group.stored(record));
+        context.write(group.stored(
+                record instanceof ConsumerRecord.Reconciled reconciled ? group.withHistory(reconciled) : record));
     }
 
     /** Returns whether there is memory to replace {@code before} (null for a new member) with this subscription. */

@@ -71,6 +71,7 @@ final class ServerAssignedGroup extends AssignedGroup {
     // Transient state, lost on restart.
     private final RegexSubscribers regexSubscribers = new RegexSubscribers();
     private final SlotMembers slots = new SlotMembers();
+    private final UnconfirmedPartitions unconfirmed = new UnconfirmedPartitions();
     private final RegexState regexState = new RegexState();
 
     ServerAssignedGroup(String groupId, ConsumerGroupConfig config) {
@@ -111,6 +112,10 @@ final class ServerAssignedGroup extends AssignedGroup {
         }
         int slot = PatternSlots.slotOf(topic.name(), partition);
         return ownsSince(memberId, memberEpoch, slots.ownedKind(), RangeSet.range(slot, slot + 1));
+    }
+
+    UnconfirmedPartitions unconfirmed() {
+        return unconfirmed;
     }
 
     SlotMembers slots() {
@@ -246,6 +251,7 @@ final class ServerAssignedGroup extends AssignedGroup {
         slots.onMemberChanged(before, now);
         if (before != null && now == null) {
             regexSubscribers.remove(before.memberId());
+            unconfirmed.remove(before.memberId());
         }
     }
 

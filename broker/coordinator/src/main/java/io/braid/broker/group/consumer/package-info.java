@@ -12,8 +12,7 @@
  * <p>Partitions are always stored as ranges ({@link io.braid.protocol.scan.RangeSet}). All state is
  * owned by the core's thread; assignors and regex resolution work on immutable snapshots.
  *
- * <p>Limitations: A consumer-protocol member can commit with an older epoch for partitions that it still owns
- * (KIP-1251), but that history is lost when the coordinator moves. A group whose stored regular expression exceeds the
+ * <p>Limitations: A group whose stored regular expression exceeds the
  * resource limits keeps its topics, but matches no new ones. An unscanned pattern is rejected if its matches exceed
  * the maximum entry size. One that matches more than two million topics per GiB of heap
  * is rejected like any subscription that does not fit in memory.

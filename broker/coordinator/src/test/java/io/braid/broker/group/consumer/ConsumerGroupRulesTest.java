@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the rules of KIP-848. */
 class ConsumerGroupRulesTest {
@@ -221,6 +222,40 @@ class ConsumerGroupRulesTest {
         assertEquals(Errors.NONE, g.checkFetch(null, -1, h.nowMs));
         h.heartbeat(beat("a", -1));
         assertEquals(Errors.NONE, g.checkCommit("", null, -1, v9, h.nowMs), "the group is empty");
+    }
+
+    @Test
+    void newCoordinatorAcceptsTheSameStaleEpochs() {
+        h.heartbeat(join("a", "orders"));
+        h.growTopic("orders", 7);
+        assertEquals(3, h.heartbeat(beat("a", 2)).memberEpoch());
+        h.growTopic("orders", 8);
+        assertEquals(4, h.heartbeat(beat("a", 3)).memberEpoch());
+
+        h.compact();
+        h.restart();
+
+        var topic = h.image.topic(orders).orElseThrow();
+        assertTrue(h.group().mayCommitSince("a", 2, topic, 0));
+        assertTrue(h.group().mayCommitSince("a", 3, topic, 6));
+        assertFalse(h.group().mayCommitSince("a", 1, topic, 0));
+        assertFalse(h.group().mayCommitSince("a", 2, topic, 6));
+        assertFalse(h.group().mayCommitSince("a", 3, topic, 7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupWaitsForTheReleaseOfADeletedTopicOnlyIfTheMemberTookIt(boolean taken) {
+        h.heartbeat(owns("a", 2, assignment(h.heartbeat(join("a", "orders", "brief")))));
+        h.createTopic("brief", 1);
+        PartitionSet both = assignment(h.heartbeat(beat("a", 2)));
+        h.heartbeat(taken ? owns("a", 3, both) : beat("a", 3));
+        h.deleteTopic("brief");
+        assertEquals(1, assignment(h.heartbeat(beat("a", 3))).topicCount());
+
+        h.heartbeat(beat("a", 3));
+
+        assertEquals(taken ? "Reconciling" : "Stable", h.group().stateName());
     }
 
     @Test

@@ -66,6 +66,18 @@ class ConsumerRecordTest {
                         new Reconciled("g", "m", -2, 4, MemberState.UNRELEASED_PARTITIONS, SET, PartitionSet.EMPTY),
                         "016d",
                         "03" + "08" + "02" + SET_BYTES + "00" + "00"),
+                Arguments.of(
+                        new Reconciled(
+                                "g",
+                                "m",
+                                5,
+                                4,
+                                MemberState.STABLE,
+                                SET,
+                                PartitionSet.EMPTY,
+                                List.of(new Reconciled.Gain(2, PartitionSet.EMPTY))),
+                        "016d",
+                        "0a" + "08" + "00" + SET_BYTES + "00" + "010003" + "010200"),
                 Arguments.of(new Targeted("g", "m", SET), "016d", SET_BYTES + "00"),
                 Arguments.of(
                         new RegexResolved("g", "x.*", List.of(PatternSlots.name("x.*"))),
