@@ -91,10 +91,15 @@ final class Accumulator {
     /**
      * Adds or updates a packed topic. Forgetting the others to make room requires a new identity, because a broker could
      * take a reused sequence number for a duplicate. A transactional producer waits for its next epoch instead.
+     *
+     * @throws org.apache.kafka.common.errors.ApiException if a transactional producer has no room until then
      */
     TopicState pack(TopicRoute route, int nowS) {
         if (topics.isFull()) {
             renewIdentity();
+        }
+        if (identity.transactional() && topics.isExhausted() && !topics.isPacked(route.name())) {
+            throw TransactionFailures.tooManyTopics(route.name());
         }
         return rerouted(topics.pack(route, nowS));
     }

@@ -1,9 +1,5 @@
 package io.braid.client.producer;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-
 /**
  * Chooses the partition for records that do not specify one. It is called on the threads that send, so implementations
  * must be thread-safe and fast.
@@ -34,8 +30,6 @@ public interface Partitioner {
 
     /** Returns a partitioner that cycles through the partitions of each topic, ignoring the key. */
     static Partitioner roundRobin() {
-        Map<String, AtomicInteger> next = new ConcurrentHashMap<>();
-        return (topic, key, count) -> Math.floorMod(
-                next.computeIfAbsent(topic, t -> new AtomicInteger()).getAndIncrement(), count);
+        return new RoundRobin();
     }
 }

@@ -75,8 +75,9 @@ import org.slf4j.LoggerFactory;
  * 400 bytes each, and stay until the producer is closed. Further one-partition topics on Braid use about 45 bytes plus
  * the name, up to a third of the heap or 1 GiB. Other topics use about 400 bytes, and are limited to one per 2 KiB of
  * heap. At a limit, the producer forgets the idle topics of that kind and continues with a new producer id. A
- * transactional producer keeps at least the topics that it has written in its current epoch.
- * {@code Partitioner.roundRobin()} keeps a counter per topic, without a limit.
+ * transactional producer forgets written topics only between transactions, and rejects further topics at 1.5 times the
+ * first limit or twice the second. {@code Partitioner.roundRobin()} uses up to 3% of the heap, and then restarts each
+ * topic at a random partition.
  *
  * @param <K> the key type
  * @param <V> the value type

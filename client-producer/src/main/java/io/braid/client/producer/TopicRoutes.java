@@ -103,6 +103,7 @@ final class TopicRoutes implements PrefixListener {
     private CompletableFuture<TopicState> use(String name) {
         return cluster.use(name).thenApply(route -> {
             if (tracked.size() < WatchApi.MAX_TOPICS || tracked.containsKey(name) || !PackedTopics.accepts(route)) {
+                checkRoom(name);
                 TopicState topic = track(route);
                 if (topic.missing) {
                     topic.route(route); // The waiting send continues before the sender receives the table.
@@ -130,6 +131,29 @@ final class TopicRoutes implements PrefixListener {
             evictable.add(topic);
         }
         return topic;
+    }
+
+    /** A transaction keeps its topics from being evicted. For other producers, the buffer limits the busy topics. */
+    private void checkRoom(String name) {
+        if (isExhausted()
+                && !tracked.containsKey(name)
+                && shared.call(accumulator -> accumulator.identity().transactional())) {
+            evictIdle();
+            if (isExhausted()) {
+                cluster.release(name);
+                throw TransactionFailures.tooManyTopics(name);
+            }
+        }
+    }
+
+    private boolean isExhausted() {
+        return evictable.size() >= 2 * MAX_EVICTABLE_TOPICS;
+    }
+
+    /** Returns whether the producer needs a new epoch, so that it can forget topics. */
+    boolean isFull() {
+        return evictable.size() > MAX_EVICTABLE_TOPICS
+                || shared.call(accumulator -> accumulator.topics().isFull());
     }
 
     private void evictIdle() {

@@ -164,6 +164,11 @@ final class TopicStates {
         return packed.bytes() > maxPackedBytes;
     }
 
+    /** Returns whether the packed topics exceed their limit by half, which only a transaction can cause. */
+    boolean isExhausted() {
+        return packed.bytes() - maxPackedBytes > maxPackedBytes / 2;
+    }
+
     /** Resets all partitions to sequence 0. Only then is it safe to forget the packed topics, if they exceed their limit. */
     void clearSequences() {
         tracked.values().forEach(topic -> topic.sequences.clear());

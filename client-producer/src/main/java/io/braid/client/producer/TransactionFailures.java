@@ -1,6 +1,7 @@
 package io.braid.client.producer;
 
 import java.time.Duration;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
@@ -69,5 +70,10 @@ final class TransactionFailures {
     static RuntimeException abortable(RuntimeException cause) {
         return new TransactionAbortableException(
                 "the transaction failed; abort it and repeat its work in a new one; cause: " + cause, cause);
+    }
+
+    static ApiException tooManyTopics(String topic) {
+        return new ApiException("the producer has no memory for topic " + topic
+                + " until a transaction ends; use fewer topics in one transaction, or increase the heap");
     }
 }

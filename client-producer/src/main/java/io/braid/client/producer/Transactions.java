@@ -369,7 +369,14 @@ final class Transactions implements BatchScope {
             return;
         }
         submitEnd(now.commit).thenCompose(response -> onEnd(now, response)).whenComplete((done, failed) -> {
-            if (failed == null) {
+            if (failed == null && now.commit && !epochs && sender.routes().isFull()) {
+                initProducerId(identity).whenComplete((renewed, rejected) -> {
+                    ended(now); // The transaction is committed, even if the producer cannot continue.
+                    if (rejected != null) {
+                        onFatal(exception(rejected));
+                    }
+                });
+            } else if (failed == null) {
                 ended(now);
             } else {
                 notEnded(now, exception(failed));

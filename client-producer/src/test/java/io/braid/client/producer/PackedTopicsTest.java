@@ -1,9 +1,11 @@
 package io.braid.client.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -68,5 +70,25 @@ class PackedTopicsTest {
 
     private static String name(int i) {
         return i == 7 ? "x".repeat(249) : "device-" + i;
+    }
+
+    @Test
+    void transactionalProducerRejectsFurtherTopicsUntilItsNextEpoch() {
+        Accumulator accumulator = new Accumulator(
+                new AccumulatorSettings(700, 1500, 10, true, 300, 5, 0, 20, 100, true),
+                new BufferPool(UnpooledByteBufAllocator.DEFAULT, 64 << 10, 2048),
+                bound -> 0,
+                1 << 20);
+        ProducerIdentity identity = new ProducerIdentity(7, (short) 0, true);
+        accumulator.identity(identity);
+
+        assertThatThrownBy(() -> IntStream.range(0, 100_000)
+                        .forEach(i -> accumulator.pack(PlacedTopic.inShard(name(i), Tables.ID, 0), 0)))
+                .hasMessageContaining("use fewer topics in one transaction");
+
+        accumulator.identity(identity.next());
+        assertThat(accumulator.pack(PlacedTopic.inShard("next", Tables.ID, 0), 0).name)
+                .isEqualTo("next");
+        accumulator.close();
     }
 }

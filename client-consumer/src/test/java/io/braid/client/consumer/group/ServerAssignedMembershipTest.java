@@ -231,6 +231,19 @@ class ServerAssignedMembershipTest {
         assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(added, of(0).union(added)));
     }
 
+    @Test
+    void acknowledgesTheWithdrawalOfATopicWhoseNameItNeverLearned() {
+        member.subscribe(Subscription.matching("t.*"), nowNs);
+        sends();
+        notified(1, 0);
+        later(60);
+        sends();
+
+        member.onResponse(call, respond(1).setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()), nowNs);
+
+        assertThat(sends().topicPartitions()).isEmpty();
+    }
+
     // ---- ranges
 
     private void joinedWithRange(int partitions) {
