@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a rewritten segment holds the live batches in sorted order and that nothing else changes. */
 @Tag("integration")
@@ -96,6 +98,32 @@ class RewritingTest {
 
     private void assertSame(Map<Integer, byte[]> wanted) {
         wanted.forEach((partition, bytes) -> assertThat(log.readAll(partition)).isEqualTo(bytes));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deadBytesLeaveAQuietLogAtTheirMaximumAge(boolean restarts) throws IOException {
+        long hourMs = 3600_000;
+        log.config = LogFixture.SMALL.withRewrite(new RewriteConfig(1, 1L << 40, 0.9, 10 * hourMs, 1L << 40, 100, 1));
+        log.reopen();
+        log.append(0, 1, 100);
+        log.append(1, 1, 5000);
+        deleteBelow(0, 1);
+        log.log.rollActive();
+        long deadlineMs = log.nowMs + 10 * hourMs;
+        settle();
+        assertThat(Files.readString(log.path.resolve("shards/0/dead-since"))).matches("dead.\\d+-0=\\d+\ncrc=.{8}\n");
+
+        while (log.nowMs < deadlineMs + 2 * hourMs) {
+            if (log.nowMs < deadlineMs) {
+                assertThat(log.events.rewritten).isEmpty();
+            }
+            if (restarts) {
+                log.reopen();
+            }
+            settle();
+        }
+        assertThat(log.events.rewritten).hasSize(1);
     }
 
     @Test

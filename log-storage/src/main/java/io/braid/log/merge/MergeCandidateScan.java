@@ -29,7 +29,8 @@ final class MergeCandidateScan {
      * @param inputs the adjacent segments to merge; empty if no merge is worthwhile
      * @param reason the reason for the merge
      * @param activeIsDead whether more than half of the active segment is dead
-     * @param waitsForCheckpoint the bytes that can be freed after the next checkpoint
+     * @param waitsForCheckpoint the bytes that can be freed after the next checkpoint, or {@link Long#MAX_VALUE} if some have
+     *     reached their maximum age
      * @param waitsForLsn the LSN that followers must reach before more segments may be merged, or
      *     {@link Long#MAX_VALUE} if no segment waits for followers
      * @param fileBytes the total size of the sealed segments
@@ -105,6 +106,7 @@ final class MergeCandidateScan {
         List<Segment> looked = new ArrayList<>();
         List<MergePlanner.Candidate> candidates = new ArrayList<>();
         long waiting = 0;
+        boolean overdue = false;
         long waitsForLsn = Long.MAX_VALUE;
         long fileBytes = 0;
         long deadBytes = 0;
@@ -139,6 +141,7 @@ final class MergeCandidateScan {
                 waitsForLsn = Math.min(waitsForLsn, segment.endLsn());
             }
             waiting += below && !eligible && used.isKnown() ? Math.max(0, segment.endPosition() - used.keptBytes()) : 0;
+            overdue |= below && !eligible && planner.isLongDead(candidates.get(candidates.size() - 1), nowMs);
             fileBytes += segment.endPosition();
             deadBytes += used.deadBytes();
         }
@@ -147,7 +150,7 @@ final class MergeCandidateScan {
                 plan.map(found -> looked.subList(found.from(), found.to() + 1)).orElse(List.of()),
                 plan.map(MergePlanner.Plan::reason),
                 isActiveDead(minActiveBytes),
-                waiting,
+                overdue ? Long.MAX_VALUE : waiting,
                 waitsForLsn,
                 fileBytes,
                 deadBytes,

@@ -131,7 +131,7 @@ final class MergePlanner {
         return one.deadRatio() >= limits.minDeadRatio() && one.reclaimable() >= limits.minReclaimBytes();
     }
 
-    private boolean isLongDead(Candidate one, long nowMs) {
+    boolean isLongDead(Candidate one, long nowMs) {
         return one.deadSinceMs() >= 0 && nowMs - one.deadSinceMs() >= limits.maxDeadAgeMs();
     }
 

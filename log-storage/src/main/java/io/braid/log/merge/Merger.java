@@ -104,7 +104,7 @@ public final class Merger {
         this.context = context;
         this.flusher = flusher;
         this.config = context.config().rewrite();
-        this.usage = new SegmentUsages(config.maxDeadAgeMs());
+        this.usage = new SegmentUsages(context.files().directory(), config.maxDeadAgeMs());
         this.budget = budget;
         this.reclaim = reclaim;
         this.manifest = manifest;

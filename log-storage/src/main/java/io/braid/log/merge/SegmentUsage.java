@@ -42,7 +42,7 @@ final class SegmentUsage {
     private long keptBytes;
     private long keptBatches;
     private long deadBytes;
-    private long deadSinceMs = -1;
+    private long deadSinceMs;
     private Boolean scattered;
     /** The value of {@link io.braid.log.retention.ReclaimSignal#deaths} at the last update, or -1. */
     private long deaths = -1;
@@ -77,6 +77,16 @@ final class SegmentUsage {
         }
     }
 
+    /** Continues from the times that {@link DeadClocks} has stored, each of which is -1 if there is none. */
+    SegmentUsage(long deadSinceMs, long countedMs) {
+        this.deadSinceMs = deadSinceMs;
+        this.countedMs = countedMs;
+    }
+
+    long countedMs() {
+        return countedMs;
+    }
+
     boolean isKnown() {
         return deaths >= 0;
     }
@@ -97,7 +107,7 @@ final class SegmentUsage {
 
     /** Returns whether samples may have missed a few dead batches since before the given time. */
     boolean mayHideDeadData(long beforeMs) {
-        return isKnown() && !exact && deadSinceMs < 0 && countedMs <= beforeMs;
+        return countedMs >= 0 && !exact && deadSinceMs < 0 && countedMs <= beforeMs;
     }
 
     /**
@@ -129,9 +139,9 @@ final class SegmentUsage {
         if (deadBytes == 0) {
             deadSinceMs = counts ? -1 : deadSinceMs;
         } else if (deadSinceMs < 0) {
-            deadSinceMs = isKnown() && !exact && counts ? countedMs : nowMs;
+            deadSinceMs = countedMs >= 0 && !exact && counts ? countedMs : nowMs;
         }
-        countedMs = counts || !isKnown() ? nowMs : countedMs;
+        countedMs = counts || countedMs < 0 ? nowMs : countedMs;
         dying = deadBytes != deadBefore;
         exact = counts;
         deaths = deathsNow;
@@ -204,7 +214,7 @@ final class SegmentUsage {
         return deadBytes;
     }
 
-    /** Returns when this process first saw dead bytes in the segment, or -1 if there are none. */
+    /** Returns when a scan first found dead bytes in the segment, or -1 if there are none. */
     long deadSinceMs() {
         return deadSinceMs;
     }

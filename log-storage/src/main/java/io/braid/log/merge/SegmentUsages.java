@@ -8,6 +8,7 @@ import io.braid.log.segment.SegmentList;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,9 +29,11 @@ final class SegmentUsages {
     private static final int COUNTS_PER_MAX_AGE = 8;
 
     private final long maxDeadAgeMs;
+    private final DeadClocks clocks;
     private Map<Segment, SegmentUsage> bySegment = new HashMap<>();
 
-    SegmentUsages(long maxDeadAgeMs) {
+    SegmentUsages(Path directory, long maxDeadAgeMs) {
+        this.clocks = new DeadClocks(directory, maxDeadAgeMs);
         this.maxDeadAgeMs = maxDeadAgeMs;
     }
 
@@ -52,7 +55,7 @@ final class SegmentUsages {
         List<Segment> outdated = new ArrayList<>();
         for (Segment segment : segments.all()) {
             if (segment.isSealed() && !segment.isDropped()) {
-                SegmentUsage usage = bySegment.containsKey(segment) ? bySegment.get(segment) : new SegmentUsage();
+                SegmentUsage usage = bySegment.containsKey(segment) ? bySegment.get(segment) : clocks.restore(segment);
                 current.put(segment, usage);
                 if (usage.deaths() != deaths || (urgent && !usage.isExact()) || usage.mayHideDeadData(countBeforeMs)) {
                     outdated.add(segment);
@@ -83,6 +86,7 @@ final class SegmentUsages {
         } catch (SegmentDeletedException e) {
             return false; // the snapshot is outdated
         }
+        clocks.save(current, nowMs);
         return complete;
     }
 }

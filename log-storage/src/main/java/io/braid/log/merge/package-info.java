@@ -23,14 +23,14 @@
  *
  * <p>A merge includes only entries that all in-sync replicas have acknowledged and that are below the oldest
  * checkpoint; a follower that needs them later copies files instead. If a checkpoint would release more than half a
- * segment, the log writes one even when idle.
+ * segment, or dead bytes of the maximum age, the log writes one even when idle.
  *
  * <p>When a disk is full, the broker rejects appends but still accepts deletions. The log first unlinks dead segments.
  * It then runs, without throttling, any merge that frees space and whose output fits on the disk. The directory's
  * reserve file provides that room.
  *
  * <p>Limitations: While a log is being compacted, its other segments can be deleted but not merged. This can take long
- * for a very large partition. A merge may copy a segment that would soon have been deleted. Without an object store,
- * the 7-day limit on the age of dead bytes restarts with the node.
+ * for a very large partition. A merge may copy a segment that would soon have been deleted. The age of dead bytes
+ * starts once their segment is sealed.
  */
 package io.braid.log.merge;
