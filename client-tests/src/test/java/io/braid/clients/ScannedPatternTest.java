@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -245,6 +246,96 @@ class ScannedPatternTest extends ConsumerFixture {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {TOPICS, 1_000})
+    void newTopicStartsAtItsFirstRecordWithoutAResumePoint(int threshold) throws Exception {
+        var member = member().offsetReset(OffsetReset.latest()).scanThreshold(threshold);
+        write(1);
+        try (var first = subscribed(member)) {
+            expect(first);
+        }
+        // Another client's commit discards the resume points, as a restart does.
+        admin.alterConsumerGroupOffsets(
+                        group,
+                        IntStream.range(2, TOPICS)
+                                .boxed()
+                                .collect(Collectors.toMap(this::at, i -> new OffsetAndMetadata(0))))
+                .all()
+                .get();
+        delete(2);
+        create(100, 101);
+        write(100, 100);
+        try (var second = subscribed(member)) {
+            expect(second, "100@0", "100@1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {TOPICS, 1_000})
+    void explicitCommitAlsoStoresTheStartsOfOtherPartitions(int threshold) {
+        var member =
+                member().offsetReset(OffsetReset.latest()).autoCommit(false).scanThreshold(threshold);
+        write(1, 2, 3);
+        try (var withoutCommits = subscribed(member)) {
+            expect(withoutCommits);
+        }
+        write(3);
+        try (var first = subscribed(member)) {
+            expect(first);
+            write(1, 2);
+            expect(first, "1@1", "2@1");
+            first.commit(Map.of(at(1), new OffsetAndMetadata(2)));
+        }
+        write(3, 4);
+        try (var second = subscribed(member)) {
+            expect(second, "2@1", "3@2", "4@0");
+        }
+    }
+
+    @Test
+    void abortOfTheFirstTransactionReturnsToTheStart() {
+        write(1);
+        try (var consumer =
+                subscribed(member().offsetReset(OffsetReset.latest()).autoCommit(false))) {
+            expect(consumer);
+            write(1);
+            expect(consumer, "1@1");
+            consumer.takeOffsets();
+            consumer.seekToCommitted();
+            expect(consumer, "1@1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consumer", "classic"})
+    void kafkaConsumerReadsANewTopicFromItsFirstRecord(String protocol) throws Exception {
+        write(1);
+        try (var kafka = new KafkaConsumer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        bootstrap(),
+                        "group.id",
+                        group,
+                        "group.protocol",
+                        protocol,
+                        "metadata.max.age.ms",
+                        200),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            kafka.subscribe(java.util.regex.Pattern.compile(prefix + "\\d+"));
+            await(() -> kafka.poll(SOON).isEmpty() && !kafka.assignment().isEmpty(), () -> "no assignment");
+            create(100, 101);
+            write(100);
+            await(
+                    () -> {
+                        kafka.poll(SOON).forEach(record -> onRecord(record.topic(), record.offset()));
+                        return !read.isEmpty();
+                    },
+                    () -> "no record");
+            assertThat(read).containsExactly("100@0");
+        }
+    }
+
     @Test
     void nextMemberResumesWithoutASurvey() {
         write(1, 2);
@@ -372,7 +463,8 @@ class ScannedPatternTest extends ConsumerFixture {
             delete(2);
             write(100, 100);
             expect(consumer, "100@1");
-            assertThat(owned).hasSize(TOPICS + 1);
+            pollUntil(consumer, () -> !owned.contains(at(2)));
+            assertThat(owned).hasSize(TOPICS).contains(at(100));
         }
         assertThat(owned).isEmpty();
     }

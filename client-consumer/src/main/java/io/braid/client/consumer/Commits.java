@@ -108,6 +108,7 @@ final class Commits implements FetchLoop.CommittedSource {
      *     another member will read those records again
      */
     MemberOffsets take(MemberIdentity as) {
+        scanned.beforeTake();
         MemberOffsets taken = shared.get(fetcher -> {
             Map<TopicPartition, OffsetAndMetadata> offsets =
                     positions(fetcher.positions().takeUncommitted(null));

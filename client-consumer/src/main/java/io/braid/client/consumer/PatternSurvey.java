@@ -59,8 +59,12 @@ final class PatternSurvey extends ScanSurvey {
     private CompletableFuture<Void> compare(Matches listed) {
         // A commit can remove the starts of an earlier attempt from the table while the offsets are being fetched.
         Map<Integer, PartitionOffset> offsets = parts.shared.get(fetcher -> knownPositions(listed));
+        // Even without commits, the coordinator has offset 0 for the topics that are newer than the group.
         return parts.commits
-                .committed(withOffsets.isEmpty() ? PartitionSet.EMPTY : PartitionSet.ofNamed(listed.partitions()))
+                .committed(
+                        withOffsets.isEmpty() && !atEnd
+                                ? PartitionSet.EMPTY
+                                : PartitionSet.ofNamed(listed.partitions()))
                 .thenCompose(committed -> {
                     for (int i = 0; i < listed.partitions().size(); i++) {
                         NamedPartition name = listed.partitions().get(i);

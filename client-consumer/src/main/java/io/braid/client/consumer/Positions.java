@@ -1,11 +1,14 @@
 package io.braid.client.consumer;
 
 import io.braid.client.consumer.AssignedPartition.Stage;
+import io.braid.protocol.scan.NamedPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 
@@ -15,6 +18,9 @@ import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
  * in flight; {@link LookupResponseHandler} applies the results. Guarded by the {@link Fetcher}'s lock.
  */
 final class Positions {
+    /** The offsets at which a reset started rows, until {@link StartCommits} has stored them. */
+    final Map<NamedPartition, Long> heldStarts = new LinkedHashMap<>();
+
     private final FetchSettings settings;
     private final AssignedTopics assigned;
     private final ReceivedChunks received;
@@ -79,6 +85,7 @@ final class Positions {
         drop(partition);
         partition.stage = Stage.FAILED; // for any thread that still references it
         partition.paused = true;
+        heldStarts.remove(named(partition));
         unsettled.remove(partition);
         lost |= uncommitted.remove(partition) && !partition.onlyReset;
         sessions.place(partition, nowNs);
@@ -217,6 +224,11 @@ final class Positions {
 
     /** Includes a position that depends on the time in the next commit. Otherwise the next owner would skip records. */
     void onReset(AssignedPartition partition) {
+        if (settings.fromCommitted()
+                && !seeking.contains(partition)
+                && partition.reset.kind() != OffsetReset.Kind.EARLIEST) {
+            heldStarts.putIfAbsent(named(partition), partition.position);
+        }
         if (seeking.remove(partition)) {
             onSought(partition);
         } else if (settings.fromCommitted()
@@ -225,6 +237,10 @@ final class Positions {
                 && uncommitted.add(partition)) {
             partition.onlyReset = true;
         }
+    }
+
+    private static NamedPartition named(AssignedPartition partition) {
+        return new NamedPartition(partition.topic.name, partition.topic.id, partition.partition);
     }
 
     /** Advances the consumed position. */

@@ -46,7 +46,6 @@ final class ScanCommits {
     private final AtomicInteger running = new AtomicInteger();
     private CompletableFuture<Void> confirmed = CommitOrder.done(); // owned by the event loop
     private volatile long entriesAfterCommit;
-    private volatile boolean hasCommitted;
 
     /** @param sender commits offsets, given the ids of their topics; called on the event loop */
     ScanCommits(
@@ -182,9 +181,16 @@ final class ScanCommits {
                 }));
     }
 
+    /** Stores the starts to which an aborted transaction returns. Blocks only if some are not committed yet. */
+    void beforeTake() {
+        CompletableFuture<Void> started = starts.commitBeforeTransaction();
+        if (!started.isDone() || started.isCompletedExceptionally()) {
+            awaitOrAbort(started, "the offsets at which the group started");
+        }
+    }
+
     /** Adds the changed positions to the offsets of a transaction. Requires the fetcher's lock. */
     void take(Scans scans, Map<TopicPartition, OffsetAndMetadata> offsets) {
-        starts.disable();
         for (ScannedTopic topic : scans.topics()) {
             ProgressTable.Snapshot changed = topic.takeChanged(partition -> true);
             topic.submit(changed);
@@ -197,21 +203,27 @@ final class ScanCommits {
     /** Updates the resume points for a transaction. Blocks only if one of its offsets is lower than before. */
     void afterTake() {
         if (shared.get(fetcher -> fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound))) {
-            parts.checkMayWait();
-            try {
-                new Waits(parts).await(order.exclusively(points::removeRewound));
-            } catch (ApiException e) {
-                throw new TransactionAbortableException(
-                        "the coordinator did not accept the positions after a seek; abort the transaction", e);
-            }
+            awaitOrAbort(order.exclusively(points::removeRewound), "the positions after a seek");
         }
         points.onTransaction();
+    }
+
+    private void awaitOrAbort(CompletableFuture<Void> request, String content) {
+        parts.checkMayWait();
+        try {
+            new Waits(parts).await(request);
+        } catch (ApiException | CommitFailedException e) {
+            throw new TransactionAbortableException(
+                    "the coordinator did not accept " + content + "; abort the transaction", e);
+        }
     }
 
     // ---- offsets that the application chooses
 
     /** Commits the given offsets, of which any number may belong to scanned partitions. */
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        starts.enable();
+        starts.commit();
         return shared.get(fetcher -> commit(fetcher.ids().resolve(offsets), fetcher.ids()));
     }
 
@@ -298,7 +310,7 @@ final class ScanCommits {
     }
 
     private CompletableFuture<Void> afterCommit(boolean urgent) {
-        hasCommitted = true;
+        starts.enable();
         CompletableFuture<Void> stored = points.checkpoint(urgent);
         starts.commit();
         return stored;
@@ -306,7 +318,7 @@ final class ScanCommits {
 
     /** Commits the remaining start offsets, unless the application commits nothing. */
     CompletableFuture<Void> finishStarts() {
-        return hasCommitted || parts.autoCommit.enabled() ? starts.commit() : CommitOrder.done();
+        return starts.commit();
     }
 
     /** Returns a future that completes when all earlier commits have been sent, and their resume points are stored. */

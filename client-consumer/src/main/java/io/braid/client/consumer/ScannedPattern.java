@@ -15,7 +15,9 @@ import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -35,6 +37,9 @@ final class ScannedPattern extends ScannedTopic {
 
     /** Topics with newly detached rows, which need their own routes. */
     final Set<String> toRoute = new HashSet<>();
+
+    /** The starts that a survey has found, until {@link StartCommits} has stored them. */
+    final Map<NamedPartition, Long> heldStarts = new LinkedHashMap<>();
 
     /** A metadata version that has every topic that this member has seen, unless it was deleted. */
     long version;
@@ -158,6 +163,16 @@ final class ScannedPattern extends ScannedTopic {
     void startAt(int key, long offset) {
         if (key != PatternKeys.NONE && !progress.contains(key)) {
             progress.advance(key, AssignedPartition.NO_OFFSET, offset, AssignedPartition.NO_EPOCH);
+            heldStarts.put(keys.get(key), offset);
+        }
+    }
+
+    /** Lets a checkpoint forget a partition that is still at its start. */
+    void onStartCommitted(TopicPartition name, long offset) {
+        int key = keys.find(name.topic(), name.partition());
+        if (key != PatternKeys.NONE && progress.position(key) == offset) {
+            progress.submit(key, offset);
+            progress.confirm(key, offset);
         }
     }
 
@@ -176,7 +191,8 @@ final class ScannedPattern extends ScannedTopic {
         Matches own = matches(exceptions.stream()
                 .filter(keysIn(scan.partitions).and(keys::contains))
                 .limit(ScanApis.MAX_EXCEPTIONS + 1));
-        return own.partitions().size() > ScanApis.MAX_EXCEPTIONS
+        // The next owner of a point reads a partition without an offset from its first record.
+        return !heldStarts.isEmpty() || own.partitions().size() > ScanApis.MAX_EXCEPTIONS
                 ? Optional.empty()
                 : Optional.of(new ResumePoint(scan.partitions, at, RangeSet.EMPTY, own, List.of()));
     }

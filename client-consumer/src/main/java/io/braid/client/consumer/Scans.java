@@ -105,6 +105,10 @@ final class Scans {
         subscribed = now;
     }
 
+    boolean isSubscribed() {
+        return subscribed;
+    }
+
     /** Scans newly assigned partitions if that is cheaper than fetching them. Returns whether it does. */
     boolean add(AssignedTopic topic, RangeSet partitions, int holds, long nowNs) {
         int count = partitions.size() + topic.partitions.size();

@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the offsets at which {@link OffsetReset#latest} started scanned partitions, in the background and once per
- * group. Without them, a later member would start an idle partition at a later end, and skip records. Thread-safe.
+ * Commits the offsets at which {@link OffsetReset#latest} started partitions, once per group, and only if the application
+ * commits anything. Without them, a later member would start an idle partition at a later end, and skip records. Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
 final class StartCommits {
@@ -27,7 +28,8 @@ final class StartCommits {
     private final SharedFetcher shared;
     private final CommitOrder order;
     private CompletableFuture<Void> running = CommitOrder.done(); // guarded by the fetcher's lock
-    private volatile boolean disabled;
+    private volatile boolean enabled;
+    private volatile boolean transactional;
 
     StartCommits(ConsumerParts parts, CommitOrder order) {
         this.parts = parts;
@@ -35,13 +37,31 @@ final class StartCommits {
         this.order = order;
     }
 
-    /** Stops permanently, because a start offset could overwrite the offset that a transaction commits. */
-    void disable() {
-        disabled = true;
+    /** Notes that the application commits offsets. */
+    void enable() {
+        enabled = true;
     }
 
-    /** Returns a future that completes when the starts of all located scans are committed, or fails with the first error. */
+    private boolean isEnabled() {
+        return enabled || parts.autoCommit.enabled();
+    }
+
+    /**
+     * Like {@link #commit}, but the caller must wait before it passes offsets to a transaction. Ends the commits in the
+     * background, because a start could overwrite such an offset.
+     */
+    CompletableFuture<Void> commitBeforeTransaction() {
+        enabled = true;
+        transactional = true;
+        return commitAll();
+    }
+
+    /** Returns a future that completes when all known starts are committed, or fails with the first error. */
     CompletableFuture<Void> commit() {
+        return isEnabled() && !transactional ? commitAll() : CommitOrder.done();
+    }
+
+    private CompletableFuture<Void> commitAll() {
         return shared.get(fetcher -> {
             if (running.isDone()) {
                 running = new CompletableFuture<>();
@@ -59,7 +79,7 @@ final class StartCommits {
         return order.exclusively(() -> {
             Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
             shared.change(fetcher -> {
-                boolean now = parts.autoCommit.enabled() || pattern.entries() > ProgressTable.MANY_ENTRIES / 2;
+                boolean now = isEnabled() || pattern.entries() > ProgressTable.MANY_ENTRIES / 2;
                 for (PartitionOffset end : scan.stage == Scan.Stage.RUNNING ? ends : List.<PartitionOffset>of()) {
                     NamedPartition name = listed.partitions().get(end.partition());
                     if (now && pattern.keys.find(name.topic(), name.partition()) == PatternKeys.NONE) {
@@ -78,19 +98,17 @@ final class StartCommits {
     private Optional<Scan> pending(Fetcher fetcher) {
         return fetcher.scans().topics().stream()
                 .flatMap(topic -> topic.scans.stream())
-                .filter(scan -> !disabled
-                        && scan.starts != null
-                        && scan.isLocated()
-                        && (scan.holds & AssignedPartition.HELD_BY_GROUP) == 0)
+                .filter(scan ->
+                        scan.starts != null && scan.isLocated() && (scan.holds & AssignedPartition.HELD_BY_GROUP) == 0)
                 .findFirst();
     }
 
     private void next(CompletableFuture<Void> done) {
-        if (shared.get(this::pending).isEmpty()) {
+        if (shared.get(fetcher -> held(fetcher).isEmpty() && pending(fetcher).isEmpty())) {
             done.complete(null);
             return;
         }
-        order.exclusively(() -> shared.get(this::pending).map(this::commitPage).orElseGet(CommitOrder::done))
+        order.exclusively(() -> shared.get(this::pending).map(this::commitPage).orElseGet(this::commitHeld))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         next(done);
@@ -101,6 +119,50 @@ final class StartCommits {
                         done.completeExceptionally(failure);
                     }
                 });
+    }
+
+    /** Returns the starts of a pattern or, after those, of fetched partitions, which an automatic commit would include anyway. */
+    private Map<NamedPartition, Long> held(Fetcher fetcher) {
+        ScannedPattern pattern = fetcher.scans().pattern();
+        if (parts.autoCommit.enabled() || !fetcher.scans().isSubscribed()) {
+            fetcher.positions().heldStarts.clear();
+        }
+        return pattern == null || pattern.heldStarts.isEmpty() ? fetcher.positions().heldStarts : pattern.heldStarts;
+    }
+
+    private CompletableFuture<Void> commitHeld() {
+        GroupMember member = parts.member.orElseThrow();
+        Map<NamedPartition, Long> held = shared.get(this::held);
+        List<NamedPartition> page = shared.get(
+                fetcher -> held.keySet().stream().limit(ScanCommits.PAGE).toList());
+        Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
+        return member.committed(PartitionSet.ofNamed(page))
+                .thenCompose(committed -> {
+                    Matches ids = shared.get(fetcher -> {
+                        for (NamedPartition named : page) {
+                            TopicPartition name = new TopicPartition(named.topic(), named.partition());
+                            if (held.containsKey(named)
+                                    && !committed.containsKey(name)
+                                    && isAssigned(fetcher, name, named.topicId())) {
+                                offsets.put(name, new OffsetAndMetadata(held.get(named)));
+                            }
+                        }
+                        return fetcher.ids().forCommit(fetcher.ids().of(offsets.keySet()));
+                    });
+                    return member.commit(offsets, ids);
+                })
+                .thenRun(() -> shared.change(fetcher -> {
+                    page.forEach(held::remove);
+                    if (fetcher.scans().pattern() != null) {
+                        offsets.forEach((name, at) -> fetcher.scans().pattern().onStartCommitted(name, at.offset()));
+                    }
+                }));
+    }
+
+    private static boolean isAssigned(Fetcher fetcher, TopicPartition name, Uuid topicId) {
+        return fetcher.ids().of(name.topic()).equals(topicId)
+                && (fetcher.scans().of(name) != null
+                        || !fetcher.find(PartitionSet.of(name)).isEmpty());
     }
 
     private CompletableFuture<Void> commitPage(Scan scan) {

@@ -74,8 +74,7 @@ record Program(
     Program forKafka() {
         Set<Change> kept = EnumSet.copyOf(changes);
         kept.retainAll(Set.of(subscription == Subscription.PATTERN ? Change.CREATE : Change.DENY));
-        boolean storesStarts =
-                (commit == Commit.AUTOMATIC || commit == Commit.POSITIONS) && !kept.contains(Change.CREATE);
+        boolean storesStarts = commit == Commit.AUTOMATIC || commit == Commit.POSITIONS;
         return new Program(false, subscription, scans, fromLatest && storesStarts, commit, seeks, members, kept);
     }
 

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
+import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.RangeSet;
 import java.util.ArrayList;
@@ -117,7 +118,10 @@ final class FetchOffsets extends GroupCall<OffsetFetchRequestGroup, OffsetFetchR
             if (name.isPresent() && !mayDescribe.test(name.get())) {
                 error = Errors.TOPIC_AUTHORIZATION_FAILED;
             } else if (byId && topic.isEmpty()) {
-                error = Errors.UNKNOWN_TOPIC_ID;
+                // A client would take a topic that this broker has not seen yet for a deleted one, which has no offset.
+                boolean newer =
+                        CreationStamps.of(requested.topicId()) > context.image().version();
+                error = newer ? Errors.UNSTABLE_OFFSET_COMMIT : Errors.UNKNOWN_TOPIC_ID;
             }
             OffsetFetchResponseTopics found =
                     new OffsetFetchResponseTopics().setName(name.orElse("")).setTopicId(requested.topicId());

@@ -20,6 +20,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
@@ -186,6 +189,24 @@ class AddedPartitionsTest {
 
         assertThat(driver.committed("g", "new", 0)).isZero();
         assertThat(driver.committed("g", "reset", 0)).isEqualTo(-1);
+    }
+
+    @Test
+    void topicThatIsNewerThanTheCoordinatorsMetadataIsRetried() {
+        Uuid id = CreationStamps.stamped(CreationStamps.blank(new Uuid(5, 5)), driver.image());
+        assertThat(fetchError(id)).isEqualTo(Errors.UNSTABLE_OFFSET_COMMIT);
+        createStamped("other");
+        assertThat(fetchError(id)).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+    }
+
+    private Errors fetchError(Uuid topicId) {
+        var request = new OffsetFetchRequestGroup()
+                .setGroupId("g")
+                .setTopics(List.of(
+                        new OffsetFetchRequestTopics().setTopicId(topicId).setPartitionIndexes(List.of(0))));
+        var sent = driver.<OffsetFetchResponseGroup>submit(
+                reply -> new FetchOffsets(request, CoreDriver.from(10), name -> true, false, reply));
+        return Errors.forCode(sent.response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private void createStamped(String... names) {
