@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -31,15 +33,23 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /**
  * Compares copies with the logs of one leader of the source. An empty partition costs one entry of a ListOffsets request,
  * and any other one also an entry of a fetch. Methods block, and throw {@link SyncException}.
+ *
+ * @param compared the fingerprints of the last batches that the source has returned, so that each is read only once
  */
-record LeaderEnds(SourceConnection leader) {
+record LeaderEnds(SourceConnection leader, Set<Long> compared) {
     static final int FETCH_BYTES = 1 << 20;
 
     private static final short FETCH_ID_VERSION = 13;
     private static final int TIMEOUT_MS = 10_000;
+    /** About 6 MB. Further batches are read for every comparison. */
+    private static final int MAX_COMPARED = 100_000;
 
     /** @param topicId the topic's id at the source, or zero if it had none */
-    record Query(TopicPartition name, Uuid topicId, int leaderEpoch, CopyEnd copy) {}
+    record Query(TopicPartition name, Uuid topicId, int leaderEpoch, CopyEnd copy) {
+        long fingerprint() {
+            return ((long) copy.lastCrc() << 32) ^ Objects.hash(name, leaderEpoch, copy.endOffset());
+        }
+    }
 
     /** Returns the end of every queried partition. */
     Map<TopicPartition, SourceEnd> read(List<Query> queries) {
@@ -48,14 +58,26 @@ record LeaderEnds(SourceConnection leader) {
                 .filter(query ->
                         EndCheck.isNeeded(query.copy(), ends.get(query.name()).offset()))
                 .toList();
+        Consumer<Query> onDiverged =
+                query -> ends.put(query.name(), new SourceEnd(query.copy().endOffset(), true));
+        checkAll(unchecked, true, onDiverged);
+        // A source that has returned to a disk snapshot reuses its epochs, so only the batch is proof.
+        checkAll(
+                unchecked.stream()
+                        .filter(query -> !compared.contains(query.fingerprint()))
+                        .toList(),
+                false,
+                onDiverged);
+        return ends;
+    }
+
+    private void checkAll(List<Query> queries, boolean byEpoch, Consumer<Query> onDiverged) {
+        List<Query> unchecked = queries;
         while (!unchecked.isEmpty()) {
-            List<Query> left = check(
-                    unchecked,
-                    query -> ends.put(query.name(), new SourceEnd(query.copy().endOffset(), true)));
+            List<Query> left = check(unchecked, byEpoch, onDiverged);
             // A response has at least one batch if any exists, so no progress means that compaction removed them.
             unchecked = left.size() < unchecked.size() ? left : List.of();
         }
-        return ends;
     }
 
     /** Uses ListOffsets, because a fetch from a new leader can report an outdated high watermark (KIP-207). */
@@ -89,13 +111,13 @@ record LeaderEnds(SourceConnection leader) {
     }
 
     /** Sends one fetch, and returns the partitions whose last batch the response lacks. */
-    private List<Query> check(List<Query> queries, Consumer<Query> onDiverged) {
+    private List<Query> check(List<Query> queries, boolean byEpoch, Consumer<Query> onDiverged) {
         boolean hasIds = queries.stream().noneMatch(query -> query.topicId().equals(Uuid.ZERO_UUID));
         short version =
                 (short) Math.min(leader.version(ApiKeys.FETCH.id), hasIds ? Short.MAX_VALUE : FETCH_ID_VERSION - 1);
         boolean byId = version >= FETCH_ID_VERSION;
-        LeasedResponse response =
-                SourceCalls.await("fetch the last batches", leader.sendLeased(fetch(queries, byId), version));
+        LeasedResponse response = SourceCalls.await(
+                "fetch the last batches", leader.sendLeased(fetch(queries, byId && byEpoch), version));
         try {
             Map<Uuid, String> names = new HashMap<>();
             queries.forEach(query -> names.put(query.topicId(), query.name().topic()));
@@ -106,11 +128,14 @@ record LeaderEnds(SourceConnection leader) {
             }
             List<Query> left = new ArrayList<>();
             for (Query query : queries) {
-                EndCheck.Result result = judge(query, byId, partOf(parts, query));
+                EndCheck check = new EndCheck(query.copy(), byId && byEpoch);
+                EndCheck.Result result = judge(query, check, partOf(parts, query));
                 if (result == EndCheck.Result.DIVERGED) {
                     onDiverged.accept(query);
                 } else if (result == EndCheck.Result.NO_BATCH) {
                     left.add(query);
+                } else if (check.comparesBatch() && compared.size() < MAX_COMPARED) {
+                    compared.add(query.fingerprint());
                 }
             }
             return left;
@@ -119,10 +144,10 @@ record LeaderEnds(SourceConnection leader) {
         }
     }
 
-    private static FetchRequestData fetch(List<Query> queries, boolean byId) {
+    private static FetchRequestData fetch(List<Query> queries, boolean byEpoch) {
         Map<String, FetchTopic> topics = new LinkedHashMap<>();
         for (Query query : queries) {
-            EndCheck check = new EndCheck(query.copy(), byId);
+            EndCheck check = new EndCheck(query.copy(), byEpoch);
             topics.computeIfAbsent(
                             query.name().topic(),
                             name -> new FetchTopic().setTopic(name).setTopicId(query.topicId()))
@@ -137,8 +162,7 @@ record LeaderEnds(SourceConnection leader) {
         return new FetchRequestData().setMaxBytes(FETCH_BYTES).setTopics(List.copyOf(topics.values()));
     }
 
-    private static EndCheck.Result judge(Query query, boolean byId, PartitionData data) {
-        EndCheck check = new EndCheck(query.copy(), byId);
+    private static EndCheck.Result judge(Query query, EndCheck check, PartitionData data) {
         try {
             return check.judge(Fetched.of(check.fetchOffset(), data));
         } catch (ApiException e) {

@@ -112,7 +112,7 @@ final class SourceEnds implements AutoCloseable {
                     .add(new LeaderEnds.Query(name, topic.sourceId(), route.leaderEpoch(), copy)));
         }
         Map<TopicPartition, SourceEnd> ends = new HashMap<>();
-        byLeader.forEach((leader, queries) -> ends.putAll(new LeaderEnds(source.connection(leader)).read(queries)));
+        byLeader.forEach((leader, queries) -> ends.putAll(source.endsAt(leader).read(queries)));
         return names.stream()
                 .map(name -> ends.getOrDefault(name, SourceEnd.MISSING))
                 .toList();

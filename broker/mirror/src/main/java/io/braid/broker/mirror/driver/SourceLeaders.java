@@ -15,9 +15,11 @@ import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -36,6 +38,9 @@ final class SourceLeaders implements AutoCloseable {
     private final EventLoopGroup group;
     private final SourceConnector connector;
     private final Map<InetSocketAddress, SourceConnection> connections = new HashMap<>();
+    /** See {@link LeaderEnds}. Any failure or lost connection clears it, because the source may have restarted. */
+    private final Set<Long> compared = new HashSet<>();
+
     private MetadataResponseData metadata = new MetadataResponseData();
     private int nextAddress;
 
@@ -106,13 +111,19 @@ final class SourceLeaders implements AutoCloseable {
                 new Route(InetSocketAddress.createUnresolved(leader.host(), leader.port()), found.leaderEpoch()));
     }
 
-    SourceConnection connection(InetSocketAddress address) {
+    LeaderEnds endsAt(InetSocketAddress leader) {
+        return new LeaderEnds(connection(leader), compared);
+    }
+
+    private SourceConnection connection(InetSocketAddress address) {
         SourceConnection connection = connections.get(address);
         if (connection == null || !connection.isOpen()) {
             connection = SourceCalls.await(
                     "connect to " + SourceSettings.format(address),
                     connector.connect(address.getHostString(), address.getPort(), SourceConnector.LOG_APIS));
-            connections.put(address, connection);
+            if (connections.put(address, connection) != null) {
+                compared.clear();
+            }
         }
         return connection;
     }
@@ -121,6 +132,7 @@ final class SourceLeaders implements AutoCloseable {
     void forgetMetadata() {
         metadata = new MetadataResponseData();
         nextAddress++;
+        compared.clear();
     }
 
     @Override

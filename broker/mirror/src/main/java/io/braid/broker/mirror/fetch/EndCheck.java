@@ -22,7 +22,7 @@ public final class EndCheck {
     private final LastBatch last;
     private final boolean comparesBatch;
 
-    /** @param sourceChecks whether the source checks both the last fetched epoch and the topic id */
+    /** @param sourceChecks whether to let the source check the last fetched epoch and the topic id, instead of comparing the batch */
     public EndCheck(CopyEnd copy, boolean sourceChecks) {
         this.endOffset = copy.endOffset();
         this.last = new LastBatch(copy.sourceEpoch(), copy.lastCrc(), copy.lastTimestampMs());

@@ -1,5 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
+import io.braid.broker.mirror.source.SourceConnection;
+
 /** The way in which a connection fetches from a source broker. */
 public enum FetchMode {
     /** Uses read_uncommitted. The source keeps a transaction's marker for as long as its records. */
@@ -7,5 +9,16 @@ public enum FetchMode {
     /** Uses read_uncommitted. A gap between batches may have held the commit marker of surviving records. */
     BRAID,
     /** Uses read_committed, which reports the outcome of every batch. See {@link CommittedBatches}. */
-    BRAID_COMMITTED
+    BRAID_COMMITTED;
+
+    /**
+     * Returns the mode for a topic that is not compacted. The topic may become compacted at any time, so no undecided
+     * batch is copied from a source that would then remove its commit marker.
+     */
+    static FetchMode of(SourceConnection source) {
+        if (source.removesCommitMarkers()) {
+            return BRAID_COMMITTED;
+        }
+        return source.hasVendorApis() ? BRAID : KAFKA;
+    }
 }

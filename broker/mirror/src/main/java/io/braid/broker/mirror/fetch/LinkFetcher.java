@@ -291,6 +291,10 @@ final class LinkFetcher {
         });
     }
 
+    boolean hasFeed() {
+        return candidates.hasFeed();
+    }
+
     FetchBudget budget() {
         return budget;
     }

@@ -87,6 +87,11 @@ public final class PartitionFetcher {
     private long skipOffset;
     /** Whether the next fetch starts at the last batch, to compare it. */
     private boolean comparing;
+    /**
+     * Whether only epochs connect the current leader's log to the copy. A source that has returned to a disk snapshot
+     * reuses its epochs, so the last batch is compared before the copy grows.
+     */
+    private boolean unverified;
     /** Whether the copy has not caught up since it had no offsets. */
     private boolean firstCopy;
 
@@ -131,11 +136,8 @@ public final class PartitionFetcher {
     }
 
     /** Returns the mode that the partition's leader must be connected in. */
-    FetchMode mode(boolean sourceIsBraid) {
-        if (!sourceIsBraid) {
-            return FetchMode.KAFKA;
-        }
-        return rules.compacted() || sawGap ? FetchMode.BRAID_COMMITTED : FetchMode.BRAID;
+    FetchMode mode(FetchMode ofSource) {
+        return ofSource == FetchMode.BRAID && (rules.compacted() || sawGap) ? FetchMode.BRAID_COMMITTED : ofSource;
     }
 
     boolean hasSourceId() {
@@ -203,12 +205,25 @@ public final class PartitionFetcher {
     public void onLeader(SourceLeader leader, long nowMs) {
         if (step == Step.LEADER && nowMs >= retryAtMs) {
             boolean checked = leader.checksEpochs() && leader.checksIds() && last.epoch() >= 0;
-            comparing = !checked && last.known() && skipOffset == 0 && startOffset < endOffset;
+            comparing = !checked && canCompare();
+            unverified = checked;
             sendsEpoch = leader.checksEpochs();
             mode = leader.mode();
             heard = false;
             step = Step.FETCH;
         }
+    }
+
+    /**
+     * Reports a change or a reset of the source's feed, after {@link #onLeader}. A leader in the last batch's epoch may
+     * have replaced that batch without moving the end, and a large promotion checks no idle partition.
+     */
+    void onSuspectedChange(int leaderEpoch) {
+        comparing |= step == Step.FETCH && leaderEpoch == last.epoch() && canCompare();
+    }
+
+    private boolean canCompare() {
+        return last.known() && skipOffset == 0 && startOffset < endOffset;
     }
 
     /** Reports that the step failed, for example because a connection was lost. */
@@ -255,7 +270,11 @@ public final class PartitionFetcher {
             return stop(CopyFault.TRUNCATED);
         }
         comparing &= !compares;
+        unverified &= !compares;
         onOffsets(fetched, batches.count() > 0 ? batches.endOffset() : -1);
+        if (unverified && mustCompareFirst(batches)) {
+            return Optional.empty();
+        }
         if (batches.count() == 0) {
             return onQuiet(nowMs, false);
         }
@@ -266,6 +285,15 @@ public final class PartitionFetcher {
         return mode == FetchMode.BRAID && (rules.compacted() || summary.gap())
                 ? switchToCommitted(summary.gap())
                 : copy(batches, summary, nowMs);
+    }
+
+    /** Moves the next fetch to the last batch if the source has more, and returns whether to discard these batches. */
+    private boolean mustCompareFirst(CopiedBatches batches) {
+        // A compacted log may end with a gap, in which no fetch finds a batch.
+        boolean grows = batches.count() > 0 || (sourceEnd > endOffset && !rules.compacted());
+        // Only a fetch at the copy's end reveals that the source has lost the last offset.
+        comparing = (comparing || grows) && canCompare() && sourceStart < endOffset && sourceEnd >= endOffset;
+        return comparing && batches.count() > 0;
     }
 
     /**
@@ -336,6 +364,7 @@ public final class PartitionFetcher {
         }
         copiedRecords += summary.records();
         last = summary.last();
+        unverified = false;
         doubts = 0;
         return append(change(batches), nowMs);
     }
@@ -481,7 +510,8 @@ public final class PartitionFetcher {
 
     /** Returns whether the copy has committed everything that the source last reported. */
     public boolean caughtUp() {
-        return step == Step.FETCH && heard && clock.appendsInFlight() == 0 && endOffset == sourceEnd;
+        boolean awaitsBatch = comparing && unverified && !rules.compacted();
+        return step == Step.FETCH && heard && !awaitsBatch && clock.appendsInFlight() == 0 && endOffset == sourceEnd;
     }
 
     /** Returns whether the source's end is known, or the partition has stopped. */

@@ -93,6 +93,9 @@ final class SourceBroker {
         boolean checksIds = version >= ID_VERSION && partition.core.hasSourceId();
         partition.waiting = false;
         partition.core.onLeader(new SourceLeader(version >= EPOCH_VERSION, checksIds, mode), link.nowMs());
+        if (link.hasFeed() && !partition.revisited) {
+            partition.core.onSuspectedChange(partition.leaderEpoch);
+        }
         resume(partition);
     }
 

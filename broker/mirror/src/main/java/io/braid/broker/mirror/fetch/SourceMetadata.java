@@ -149,7 +149,7 @@ final class SourceMetadata {
             if (leader != null && hasAddress(leader)) {
                 partition.leaderEpoch = found.leaderEpoch();
                 partition.fetchId = topic.topicId();
-                broker(leader, topic.topicId(), core.mode(connection.hasVendorApis()))
+                broker(leader, topic.topicId(), core.mode(FetchMode.of(connection)))
                         .add(partition);
                 return;
             }

@@ -98,8 +98,7 @@ public final class SourceConnector implements AutoCloseable {
         Duration timeout = Duration.ofMillis(settings.requestTimeoutMs());
         return client.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(ApiVersionsResponseData.class::cast)
-                .thenApply(response -> new SourceConnection(
-                        client, common(response, catalog), BraidIdentity.isBraid(response), timeout))
+                .thenApply(response -> new SourceConnection(client, common(response, catalog), response, timeout))
                 .thenCompose(connection -> security.login()
                         .map(login -> LoginExchange.run(client, login, host, timeout))
                         .orElse(CompletableFuture.completedFuture(null))

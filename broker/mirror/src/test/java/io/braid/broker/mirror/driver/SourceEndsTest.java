@@ -121,6 +121,16 @@ class SourceEndsTest {
     }
 
     @Test
+    void partitionThatWasRefilledInTheSameEpochHasDiverged() {
+        fetch(new PartitionData()
+                .setRecords(
+                        MemoryRecords.withRecords(END - 1, Compression.NONE, 3, new SimpleRecord(2_000, new byte[1]))));
+
+        assertThat(read(3)).isEqualTo(new SourceEnd(END, true));
+        assertThat(read(3)).as("the next comparison").isEqualTo(new SourceEnd(END, true));
+    }
+
+    @Test
     void lastBatchThatCompactionRemovedIsNoDifference() {
         assertThat(read(-1)).isEqualTo(new SourceEnd(END, false));
     }

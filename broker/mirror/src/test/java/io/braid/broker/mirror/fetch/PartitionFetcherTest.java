@@ -102,6 +102,41 @@ class PartitionFetcherTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, NONE, 11", "b, TRUNCATED, 10"})
+    void copyGrowsOnlyIfTheSourceHasNotReplacedItsLastBatchWithinAnEpoch(String value, CopyFault fault, long end) {
+        connect(PLAIN, NEW, stored(0));
+        assertThat(fetch(NO_RECORDS, 10)).isEmpty();
+        assertThat(fetcher.fetchOffset()).as("while the partition is idle").isEqualTo(10);
+
+        assertThat(fetch(batch(5, value, 10), 11)).isEmpty();
+        assertThat(fetcher.fetchOffset()).isEqualTo(9);
+        CopyPosition after = commit(fetch(join(batch(5, value, 8, 9), batch(5, value, 10)), 11));
+
+        assertThat(CopyFault.of(after.copy().fault())).isEqualTo(fault);
+        assertThat(after.endOffset()).isEqualTo(end);
+    }
+
+    @Test
+    void partitionThatAFeedReportsIsComparedDespiteEqualEnds() {
+        connect(PLAIN, BRAID, stored(0));
+        fetcher.onSuspectedChange(5);
+        fetch(NO_RECORDS, 10);
+        assertThat(fetcher.caughtUp()).isFalse();
+
+        assertStops(fetch(batch(5, "b", 8, 9), 10), CopyFault.TRUNCATED);
+    }
+
+    @Test
+    void comparisonDoesNotHideTheLossOfTheLastOffset() {
+        connect(PLAIN, BRAID, stored(0));
+        fetcher.onSuspectedChange(5);
+
+        fetch(NO_RECORDS, 9);
+
+        assertThat(fetcher.fetchOffset()).isEqualTo(10);
+    }
+
     @Test
     void offsetBeyondTheSourceStopsOnlyIfItRepeats() {
         start(PLAIN, NEW, stored(0));
@@ -272,13 +307,13 @@ class PartitionFetcherTest {
         start(PLAIN, BRAID, stored(0));
         Optional<PartitionCopy> inFlight = fetch(batch(5, "a", 10), 20);
         assertThat(fetch(join(data(1, 11), data(1, 13)), 20)).isEmpty();
-        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID);
+        assertThat(fetcher.mode(FetchMode.BRAID)).isEqualTo(FetchMode.BRAID);
         commit(inFlight);
 
         assertThat(fetch(join(data(1, 11), data(1, 13)), 20)).isEmpty();
 
         assertThat(fetcher.step()).isEqualTo(Step.LEADER);
-        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID_COMMITTED);
+        assertThat(fetcher.mode(FetchMode.BRAID)).isEqualTo(FetchMode.BRAID_COMMITTED);
         assertThat(fetcher.fetchOffset()).isEqualTo(11);
     }
 
@@ -290,8 +325,8 @@ class PartitionFetcherTest {
         assertThat(fetch(data(1, 10), 20)).isEmpty();
 
         assertThat(fetcher.step()).isEqualTo(Step.LEADER);
-        assertThat(fetcher.mode(true)).isEqualTo(FetchMode.BRAID_COMMITTED);
-        assertThat(fetcher.mode(false)).isEqualTo(FetchMode.KAFKA);
+        assertThat(fetcher.mode(FetchMode.BRAID)).isEqualTo(FetchMode.BRAID_COMMITTED);
+        assertThat(fetcher.mode(FetchMode.KAFKA)).isEqualTo(FetchMode.KAFKA);
     }
 
     @Test
@@ -371,7 +406,16 @@ class PartitionFetcherTest {
         return new CopyPosition(0, 10, openTransactions, openTransactions > 0 ? 8 : 10, state);
     }
 
+    /** Connects, and lets a recent source confirm the last batch of {@link #stored}. */
     private void start(CopyRules rules, SourceLeader leader, CopyPosition position) {
+        connect(rules, leader, position);
+        if (leader.checksEpochs() && position.copy().lastCrc() != 0) {
+            fetcher.onSuspectedChange(5);
+            assertThat(fetch(batch(5, "a", 8, 9), 10)).isEmpty();
+        }
+    }
+
+    private void connect(CopyRules rules, SourceLeader leader, CopyPosition position) {
         fetcher = new PartitionFetcher(Uuid.ONE_UUID, 0, SOURCE_ID, rules, nowMs);
         fetcher.onPosition(position);
         fetcher.onLeader(leader, nowMs);

@@ -6,6 +6,7 @@ import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.BraidIdentity;
+import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ProtocolServer;
 import io.braid.protocol.network.RequestContext;
@@ -81,6 +82,15 @@ public final class FakeSource implements NodeClock, AutoCloseable {
                         .setHost("127.0.0.1")
                         .setPort(server.localAddress().getPort()));
         return response;
+    }
+
+    public SourceConnection connect() {
+        SourceSettings settings = PermittedLogins.NONE.settingsOf(link().source());
+        try (var connector = new SourceConnector(runtime, "east", settings, group.next(), new LargeFrames(1 << 20))) {
+            return connector
+                    .connect("127.0.0.1", server.localAddress().getPort(), SourceConnector.LOG_APIS)
+                    .join();
+        }
     }
 
     public String address() {
