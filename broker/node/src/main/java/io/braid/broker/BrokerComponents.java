@@ -109,7 +109,7 @@ record BrokerComponents(
         // Watches and background work, which end while the listeners can still send their responses.
         list.add(new AdminRole(node, coordinators, data.quotas(), moves));
         addBackups(node, resources, coordinators.groups(), list);
-        addMirroring(node, coordinators.groups(), list);
+        addMirroring(node, coordinators.groups(), queues, list);
         addMaintenance(node, list);
 
         HandlerTable handlers = list.clientHandlers(ApiDescriptors.guard(node.authorizer()));
@@ -240,7 +240,8 @@ record BrokerComponents(
                 node.authorizer()));
     }
 
-    private static void addMirroring(BrokerContext node, GroupCoordinator groups, Lifecycle list) throws IOException {
+    private static void addMirroring(BrokerContext node, GroupCoordinator groups, QueueRole queues, Lifecycle list)
+            throws IOException {
         PermittedLogins linkLogins = PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS));
         Mirroring mirroring = list.add(new Mirroring(
                 new Mirroring.Node(
@@ -249,6 +250,7 @@ record BrokerComponents(
                         node.authorizer(),
                         node.shards(),
                         groups,
+                        new QueueStartOffsets(node, queues),
                         node.peers(),
                         linkLogins,
                         node.pools().background()),

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
         name = "promote",
         description = {
             "Make mirrored topics writable. Stop their producers and consumers at the source first.",
-            "Waits until this cluster has all topics, records and group offsets, no transaction is open, and no producer"
-                    + " has written for mirror.promotion.quiet.ms. The promotion continues if this command ends."
+            "Waits until this cluster has all topics, records and group offsets, no transaction is open, no group consumes"
+                    + " the topics at the source, and no producer has written for mirror.promotion.quiet.ms. The promotion continues if this command ends."
         },
         sortOptions = false)
 final class MirrorPromoteCommand extends ConsoleCommand {

@@ -3,14 +3,21 @@ package io.braid.cli.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.mirror.sync.KafkaCatalog;
+import io.braid.broker.mirror.sync.SourceCatalog;
+import io.braid.broker.mirror.sync.SourceOffset;
+import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.cli.console.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -137,6 +144,95 @@ class PromotionTest {
                             .offset())
                     .isOne();
         }
+    }
+
+    @Test
+    void promotionWaitsForAQueuePositionInEveryPartition() throws Exception {
+        succeed(source, "topics create jobs.a");
+        succeed(source, "topics create jobs.b --partitions 2");
+        write("jobs.a", 0);
+        succeed(source, "queues reset jobs --topic jobs.a --topic jobs.b --to earliest");
+        createLink("jobs");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(succeed(target, "mirror status jobs"))
+                .contains("copied-records=1"));
+        succeed(target, "queues reset jobs --topic jobs.a --topic jobs.b:0 --to latest");
+
+        awaitObstacle("jobs", "has none here in jobs.b-1");
+        succeed(target, "queues reset jobs --topic jobs.b:1 --to 0");
+
+        succeed(target, "mirror promote jobs");
+        assertThat(succeed(target, "mirror status jobs")).contains("starts later here than at the source in jobs.a-0");
+    }
+
+    @Test
+    void runningConsumerDelaysThePromotionAndALateRecordIsReported() throws Exception {
+        succeed(source, "topics create live.topic");
+        succeed(source, "topics create live.unread");
+        write("live.topic", 0);
+        write("live.unread", 0);
+        createLink("live");
+        try (var consumer = source.consumer("group.id", "live", "auto.offset.reset", "earliest")) {
+            consumer.subscribe(List.of("live.topic"));
+            await().atMost(TIMEOUT)
+                    .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
+            awaitComplete("live");
+            succeed(target, "mirror promote live --topic live.unread");
+            awaitObstacle("live", "group live: its members are still running");
+            consumer.commitSync();
+        }
+        succeed(target, "mirror promote live");
+        assertThat(offsets("live")).containsExactly(1L);
+
+        try (var producer = target.producer()) { // makes the ends of both clusters equal
+            producer.send(new ProducerRecord<>("live.topic", new byte[1])).get();
+        }
+        write("live.topic", 0);
+
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            CommandLineRun status = run(target, "mirror status live");
+            assertThat(status.out())
+                    .contains("offsets 1 to 1 of live.topic-0 after the promotion")
+                    .doesNotContain("live.unread-0");
+            assertThat(status.code()).isEqualTo(ExitCode.FAILED);
+            assertThat(run(target, "health").out()).contains("braid mirror status live");
+        });
+        succeed(target, "mirror delete live");
+    }
+
+    @Test
+    @SuppressWarnings("removal") // only a consumer can create group metadata otherwise
+    void lastOffsetsIncludeAPendingFirstCommitBeyondTheFirstPage() throws Exception {
+        succeed(source, "topics create pending.topic --partitions 10001");
+        TopicPartition last = new TopicPartition("pending.topic", 10_000);
+        List<SourceOffset> found = new ArrayList<>();
+        try (var producer = source.producer("transactional.id", "pending", "transaction.timeout.ms", "600000")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(
+                    Map.of(last, new OffsetAndMetadata(7)), new ConsumerGroupMetadata("pending"));
+            commit(sourceAdmin, "pending", last.topic(), 0);
+            commit(sourceAdmin, "before-pending", last.topic(), 0);
+
+            new KafkaCatalog(sourceAdmin).offsets(true, true, new SourceCatalog.OffsetSink() {
+                @Override
+                public Iterator<String> copiedTopics() {
+                    return List.of(last.topic()).iterator();
+                }
+
+                @Override
+                public void onOffsets(String groupId, List<SourceOffset> offsets) {
+                    found.addAll(offsets);
+                    if (groupId.equals("before-pending")) { // the offsets of both groups have been listed
+                        producer.commitTransaction();
+                    }
+                }
+
+                @Override
+                public void onNote(SyncNote note) {}
+            });
+        }
+
+        assertThat(found).contains(new SourceOffset(last.topic(), last.partition(), 7, ""));
     }
 
     private static void createLink(String link) {

@@ -148,9 +148,12 @@ final class Cutovers {
     }
 
     private static boolean reports(Promotion promotion, String text) {
+        // The notes about queues and running members excuse no loss.
+        List<String> lines = promotion.report().stream()
+                .filter(line -> !line.contains("share group") && !line.contains("members are still running"))
+                .toList();
         return promotion.forced()
-                && (promotion.report().size() >= LONG_REPORT
-                        || promotion.report().stream().anyMatch(line -> line.contains(text)));
+                && (lines.size() >= LONG_REPORT || lines.stream().anyMatch(line -> line.contains(text)));
     }
 
     /** Checks that a consumer with default settings continues at the group's copied offsets. */

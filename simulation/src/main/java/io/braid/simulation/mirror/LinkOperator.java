@@ -116,13 +116,17 @@ final class LinkOperator {
                 () -> send(AlterMirrorRequest.resume(LINK)) && alter(Optional.empty(), MirrorLink.UNLIMITED));
     }
 
-    /** Promotes all topics, and describes the obstacles. Only positions that no link copies justify force. */
+    /** Promotes all topics, and describes the obstacles. Only uncopied positions and other workloads' consumers justify force. */
     List<String> promoteAll() throws InterruptedException {
         String obstacles = status().flatMap(status -> status.activity().driver())
                 .map(driver -> driver.waitingFor().toString())
                 .orElse("");
         send(AlterMirrorRequest.promote(
-                LINK, TopicScope.ALL, obstacles.contains("share group") || obstacles.contains(" view")));
+                LINK,
+                TopicScope.ALL,
+                obstacles.contains("share group")
+                        || obstacles.contains(" view")
+                        || obstacles.contains("members are still running")));
         return link().finished() ? List.of() : List.of("the promotion: " + obstacles);
     }
 

@@ -59,6 +59,7 @@ public final class Mirroring implements Component {
             Authorizer authorizer,
             Shards shards,
             GroupCoordinator groups,
+            LinkSyncs.Queues queues,
             PeerCalls peers,
             PermittedLogins logins,
             Executor background) {
@@ -116,6 +117,7 @@ public final class Mirroring implements Component {
                         node.metadata(),
                         node.shards(),
                         node.groups(),
+                        node.queues(),
                         node.peers(),
                         node.background(),
                         MemoryKeys.schemaQuota(config.values(), ""),
@@ -167,14 +169,14 @@ public final class Mirroring implements Component {
         return fetchers.progress(link);
     }
 
-    /** Returns whether this broker drives a link, and cannot copy some of its topics or group offsets. */
+    /** Returns whether this broker drives a link, and some topics, group offsets or late records stay at the source. */
     public boolean syncFails(MirrorLink link) {
         return !drivers.activity(link).errors().isEmpty();
     }
 
     /** Returns this broker's part of a link's status. */
     private CompletableFuture<MirrorActivity> activity(MirrorLink link, int maxPartitions) {
-        return CompletableFuture.completedFuture(fetchers.progress(link))
+        return CompletableFuture.completedFuture(link.finished() ? MirrorActivity.IDLE : fetchers.progress(link))
                 .thenApply(progress -> progress.plus(drivers.activity(link), maxPartitions));
     }
 

@@ -64,7 +64,7 @@ public record MirrorStatus(
     /** Returns the reasons why this cluster may lack something that the source has; none for a complete copy. */
     public List<String> problems() {
         if (state == State.PROMOTED) {
-            return List.of();
+            return activity.errors();
         }
         MirrorActivity.Totals totals = activity.totals();
         MirrorActivity.Driver synced = activity.driver().orElse(MirrorActivity.Driver.SILENT);

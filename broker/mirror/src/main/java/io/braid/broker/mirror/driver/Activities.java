@@ -10,6 +10,7 @@ import io.braid.broker.peer.MirrorActivityResponse;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
@@ -44,8 +45,10 @@ public final class Activities {
     /** Returns the combined activity. It never fails: a broker that does not respond becomes an error in the result. */
     public CompletableFuture<MirrorActivity> gather(MirrorLink link, int maxPartitions) {
         MirrorActivityRequest request = new MirrorActivityRequest(link.id(), maxPartitions);
-        return Futures.all(metadata.image().brokers().stream()
-                        .filter(broker -> !broker.fenced() && !link.finished())
+        ClusterImage image = metadata.image();
+        int driver = Drivers.driverOf(link, image);
+        return Futures.all(image.brokers().stream()
+                        .filter(broker -> !broker.fenced() && (!link.finished() || broker.id() == driver))
                         .map(broker -> broker.id() == nodeId ? here(request) : from(broker.id(), request))
                         .toList())
                 .thenApply(all -> all.stream().reduce(MirrorActivity.IDLE, (a, b) -> a.plus(b, maxPartitions)));

@@ -17,6 +17,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.read.PartitionView;
 import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +82,13 @@ final class ClusterOffsets implements OffsetTarget {
                             .send(broker, ReplicationApis.OFFSET_RANGES, request, TIMEOUT)
                             .thenApply(response -> ((OffsetRangesResponse) response).ranges());
         });
+    }
+
+    @Override
+    public Optional<Map<Partition, Long>> queues(String groupId) {
+        return LocalLink.await(
+                "describe a share group",
+                node.queues().startOffsets(groupId).thenApply(Optional::of).exceptionally(failure -> Optional.empty()));
     }
 
     @Override
@@ -178,8 +186,14 @@ final class ClusterOffsets implements OffsetTarget {
         }
         return orEmpty(reads.forEachSettled(
                         node.background(),
-                        (snapshot, index) ->
-                                found.set(index, new Range(snapshot.logStartOffset(), snapshot.highWatermark())))
+                        (snapshot, index) -> found.set(
+                                index,
+                                new Range(
+                                        snapshot.logStartOffset(),
+                                        snapshot.highWatermark(),
+                                        snapshot.view().orElse(null) instanceof PartitionView view
+                                                ? view.copiedEnd()
+                                                : -1)))
                 .thenApply(done ->
                         IntStream.range(0, found.length()).mapToObj(found::get).toList()));
     }

@@ -1,13 +1,16 @@
 package io.braid.broker.mirror.sync;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -79,21 +82,19 @@ public final class KafkaCatalog implements SourceCatalog {
 
     @Override
     public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
-        new KafkaOffsets(admin, stable, sink).readAll(() -> stable ? copiedPartitions(sink) : List.of());
+        new KafkaOffsets(admin, stable, sink)
+                .readAll(stable ? partitionsOf(sink.copiedTopics()) : Collections.emptyIterator());
         return true;
     }
 
-    /** Returns the first partitions that the sink wants and that the link may describe at the source. */
-    private List<TopicPartition> copiedPartitions(OffsetSink sink) {
-        List<TopicPartition> partitions = new ArrayList<>();
-        for (List<String> page : Pages.of(sink.copiedTopics(KafkaOffsets.PROBES_PER_REQUEST), PAGE)) {
-            descriptions(page).values().stream()
-                    .flatMap(topic ->
-                            topic.partitions().stream().map(one -> new TopicPartition(topic.name(), one.partition())))
-                    .limit(KafkaOffsets.PROBES_PER_REQUEST - partitions.size())
-                    .forEach(partitions::add);
-        }
-        return partitions;
+    /** Returns the partitions that the link may describe at the source, and describes them on demand. */
+    private Iterator<TopicPartition> partitionsOf(Iterator<String> topics) {
+        return Stream.generate(() -> Pages.next(topics, PAGE))
+                .takeWhile(page -> !page.isEmpty())
+                .flatMap(page -> descriptions(page).values().stream())
+                .flatMap(topic ->
+                        topic.partitions().stream().map(one -> new TopicPartition(topic.name(), one.partition())))
+                .iterator();
     }
 
     @Override
@@ -101,7 +102,8 @@ public final class KafkaCatalog implements SourceCatalog {
         new KafkaOffsets(admin, false, sink).read(partitions);
     }
 
-    private Map<String, TopicDescription> descriptions(List<String> topics) {
+    /** Omits the topics that are unknown or hidden. */
+    Map<String, TopicDescription> descriptions(List<String> topics) {
         Map<String, TopicDescription> found = new HashMap<>();
         admin.describeTopics(topics).topicNameValues().forEach((name, call) -> SourceCalls.awaitUnless(
                         "describe the topic " + name, call, KafkaCatalog::isHidden)
@@ -136,7 +138,7 @@ public final class KafkaCatalog implements SourceCatalog {
                 .orElse(0);
     }
 
-    private static Uuid id(TopicDescription topic) {
+    static Uuid id(TopicDescription topic) {
         return Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
     }
 

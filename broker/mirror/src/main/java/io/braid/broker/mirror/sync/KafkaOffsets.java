@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -32,10 +33,12 @@ import org.apache.kafka.common.internals.Topic;
 
 /** One pass over the offsets of all groups at a source. Owned by the calling thread; blocks. */
 final class KafkaOffsets {
-    /** The pairs of a group and a partition that are checked for a pending first commit, per request and in all. */
-    static final int PROBES_PER_REQUEST = 10_000;
+    /** The pairs of a group and a partition that are checked for a pending first commit in one request. */
+    private static final int PROBES_PER_REQUEST = 10_000;
 
-    private static final int MAX_PROBES = 2_000_000;
+    /** The pairs that are checked even if the source reports no open transaction. */
+    private static final int ROUTINE_PROBES = 100_000;
+
     private static final int GROUPS_PER_REQUEST = 50;
 
     /** With the pause, this waits about 10 s for a transaction; the caller then reports the group and tries again. */
@@ -46,6 +49,7 @@ final class KafkaOffsets {
     private final Admin admin;
     private final boolean stable;
     private final SourceCatalog.OffsetSink sink;
+    private final SourceMembers members;
 
     /** By group, the partitions that had an offset in an open transaction. */
     private final Map<String, Set<TopicPartition>> pending = new HashMap<>();
@@ -54,18 +58,23 @@ final class KafkaOffsets {
         this.admin = admin;
         this.stable = stable;
         this.sink = sink;
+        this.members = new SourceMembers(admin, sink);
     }
 
     /**
      * Reads as many groups as possible, and then throws the first failure, if any.
      *
-     * @param probed returns the partitions for which a stable read also waits if a group has no offset for them yet
+     * @param probed the partitions for which a stable read also waits if a group has no offset for them yet
      */
-    void readAll(Supplier<List<TopicPartition>> probed) {
+    void readAll(Iterator<TopicPartition> probed) {
         checkListing();
         ListGroupsResult listing = admin.listGroups();
         List<String> groups = new ArrayList<>();
-        for (GroupListing group : SourceCalls.await("list the groups", listing.valid())) {
+        List<GroupListing> listed = List.copyOf(SourceCalls.await("list the groups", listing.valid()));
+        if (stable) {
+            members.check(listed); // before the offsets, because a member commits when it leaves
+        }
+        for (GroupListing group : listed) {
             if (group.type().orElse(GroupType.CLASSIC) == GroupType.SHARE) {
                 reportShareGroup(group.groupId());
             } else {
@@ -77,35 +86,49 @@ final class KafkaOffsets {
                 .map(error -> SourceCalls.failure("list the groups of every broker", error));
         Collections.sort(groups);
         if (!groups.isEmpty()) {
-            findPending(
-                    groups,
-                    probed.get().stream().limit(MAX_PROBES / groups.size()).toList());
+            findAllPending(groups, probed);
         }
         read(groups, Map.of(), failure);
     }
 
     private void reportShareGroup(String group) {
-        SyncNote note = new SyncNote(
-                SyncNote.Kind.GROUP,
-                group,
-                "the link does not copy the positions of share groups; set them before the promotion",
-                ShellWords.braid("queues reset", group, List.of("--topic", "TOPIC:PARTITION", "--to", "OFFSET")));
         if (!stable) {
-            sink.onNote(note);
-        } else if (mayReadWantedTopics(group)) {
-            sink.onShareGroup(note);
+            sink.onNote(QueuePositions.uncopied(group));
+            return;
+        }
+        try {
+            SourceCalls.awaitUnless(
+                            "read the positions of this share group",
+                            admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                                    .partitionsToOffsetInfo(group),
+                            GroupIdNotFoundException.class::isInstance)
+                    .ifPresent(positions -> onQueues(group, positions));
+        } catch (SyncException e) {
+            note(group, e.getMessage());
         }
     }
 
-    private boolean mayReadWantedTopics(String shareGroup) {
-        return SourceCalls.awaitUnless(
-                        "read the positions of group " + shareGroup,
-                        admin.listShareGroupOffsets(Map.of(shareGroup, new ListShareGroupOffsetsSpec()))
-                                .partitionsToOffsetInfo(shareGroup),
-                        error -> true)
-                .map(positions ->
-                        positions.isEmpty() || positions.keySet().stream().anyMatch(one -> sink.wants(one.topic())))
-                .orElse(true);
+    private void onQueues(String group, Map<TopicPartition, SharePartitionOffsetInfo> queues) {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        queues.forEach((partition, queue) -> {
+            if (queue != null && sink.wants(partition.topic())) {
+                positions.put(partition, queue.startOffset());
+            }
+        });
+        if (queues.isEmpty() || queues.keySet().stream().anyMatch(one -> sink.wants(one.topic()))) {
+            members.onPosition(group);
+            sink.onShareGroup(group, positions);
+        }
+    }
+
+    /** Checks a first page of partitions, and the others unless the source's open transactions end in time. */
+    private void findAllPending(List<String> groups, Iterator<TopicPartition> partitions) {
+        findPending(groups, Pages.next(partitions, Math.min(PROBES_PER_REQUEST, ROUTINE_PROBES / groups.size())));
+        if (partitions.hasNext() && !new SourceTransactions(admin).awaitEnd()) {
+            while (partitions.hasNext()) {
+                findPending(groups, Pages.next(partitions, PROBES_PER_REQUEST));
+            }
+        }
     }
 
     /** Names the partitions, because a request for all offsets omits a partition whose first commit is pending. */
@@ -257,6 +280,7 @@ final class KafkaOffsets {
                         ? SourceOffset.absent(partition.topic(), partition.partition())
                         : new SourceOffset(
                                 partition.topic(), partition.partition(), offset.offset(), offset.metadata())));
+        members.onPosition(group);
         sink.onOffsets(group, list);
     }
 

@@ -4,6 +4,7 @@ import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.PermittedLogins;
+import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
@@ -11,12 +12,21 @@ import io.braid.controller.SchemaQuota;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 
 /** A broker's part in synchronization: it serves other drivers, and starts the links that it drives. Thread-safe. */
 public final class LinkSyncs {
+    /** This cluster's queues. */
+    @FunctionalInterface
+    public interface Queues {
+        /** Returns the start offsets of a share group. Fails if a shard is unavailable. */
+        CompletableFuture<Map<OffsetRangesRequest.Partition, Long>> startOffsets(String groupId);
+    }
+
     /**
      * The dependencies that the node provides.
      *
@@ -28,6 +38,7 @@ public final class LinkSyncs {
             MetadataSource metadata,
             Shards shards,
             GroupCoordinator groups,
+            Queues queues,
             PeerCalls peers,
             Executor background,
             SchemaQuota schemaQuota,
@@ -86,6 +97,7 @@ public final class LinkSyncs {
                                 new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
                         new OffsetSync(local, offsets, metadata.runtime()::steadyMs),
                         new AccessSync(local, access),
-                        new SchemaSync(local, schemaQuota)));
+                        new SchemaSync(local, schemaQuota),
+                        new LateRecords(local, offsets)));
     }
 }

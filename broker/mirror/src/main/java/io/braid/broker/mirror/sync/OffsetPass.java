@@ -14,6 +14,7 @@ import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -184,12 +185,8 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     }
 
     @Override
-    public List<String> copiedTopics(int limit) {
-        ClusterImage image = local.image();
-        return image.heapTopicNames().stream()
-                .filter(this::wantsCopy)
-                .limit(limit)
-                .toList();
+    public Iterator<String> copiedTopics() {
+        return local.image().heapTopicNames().stream().filter(this::wantsCopy).iterator();
     }
 
     @Override
@@ -212,8 +209,13 @@ final class OffsetPass implements SourceCatalog.OffsetSink {
     }
 
     @Override
-    public void onShareGroup(SyncNote note) {
-        localGroups.expectShareGroup(note);
+    public void onShareGroup(String groupId, Map<TopicPartition, Long> positions) {
+        if (positions.isEmpty()) {
+            localGroups.expectShareGroup(QueuePositions.uncopied(groupId));
+        } else {
+            QueuePositions.compare(groupId, positions, target.queues(groupId), local.image())
+                    .ifPresent(notes::add);
+        }
     }
 
     private void add(Key key, SourceOffset offset) {

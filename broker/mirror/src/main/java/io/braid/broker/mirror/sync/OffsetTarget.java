@@ -6,6 +6,8 @@ import io.braid.broker.peer.LinkOffsetsResponse;
 import io.braid.broker.peer.OffsetRangesRequest;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -13,6 +15,9 @@ import org.apache.kafka.common.Uuid;
 interface OffsetTarget {
     /** Returns the range of each partition, in order. */
     List<Range> ranges(List<OffsetRangesRequest.Partition> partitions);
+
+    /** Returns the start offsets of a share group, or empty if a shard is unavailable. */
+    Optional<Map<OffsetRangesRequest.Partition, Long>> queues(String groupId);
 
     /** Passes offsets to their coordinators, and returns the result of each group, in order. */
     List<Result> copy(Uuid linkId, boolean last, List<CopyOffsetsRequest.Group> groups);

@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.sync;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** Splits lists for requests of bounded size. */
@@ -14,5 +15,14 @@ final class Pages {
             pages.add(all.subList(from, Math.min(all.size(), from + size)));
         }
         return pages;
+    }
+
+    /** Removes up to {@code size} items from an iterator, and returns them. */
+    static <T> List<T> next(Iterator<T> items, int size) {
+        List<T> page = new ArrayList<>();
+        while (page.size() < size && items.hasNext()) {
+            page.add(items.next());
+        }
+        return page;
     }
 }

@@ -4,6 +4,8 @@ import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.SchemasResponse;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,9 +40,9 @@ public interface SourceCatalog extends AutoCloseable {
             return true;
         }
 
-        /** Returns the first wanted topics that have a copy here. */
-        default List<String> copiedTopics(int limit) {
-            return List.of();
+        /** Returns the wanted topics that have a copy here. */
+        default Iterator<String> copiedTopics() {
+            return Collections.emptyIterator();
         }
 
         /** Receives some or all offsets of a group. Keep a call below about 10,000 offsets where possible. */
@@ -49,9 +51,9 @@ public interface SourceCatalog extends AutoCloseable {
         /** Reports a group that cannot be read for a lasting reason, such as a missing permission. */
         void onNote(SyncNote note);
 
-        /** Reports a share group that reads wanted topics. Only a stable read determines that. */
-        default void onShareGroup(SyncNote note) {
-            onNote(note);
+        /** Reports a share group with its start offsets in wanted topics. Only a stable read determines them. */
+        default void onShareGroup(String groupId, Map<TopicPartition, Long> positions) {
+            onNote(QueuePositions.uncopied(groupId));
         }
     }
 

@@ -40,6 +40,11 @@ final class SyncRounds implements AutoCloseable {
 
     private static final long OVERFLOW_INTERVAL_MS = 60_000;
 
+    /** The search for late records uses at most 5% of the time, and backs off from a source that was shut down. */
+    private static final int LATE_IDLE_RATIO = 20;
+
+    private static final long MAX_LATE_PAUSE_MS = TimeUnit.MINUTES.toMillis(10);
+
     /** The clients of a source, with the parts of the link that they depend on. */
     private record Source(MirrorSource address, List<String> prefixes, Admin admin, SourceCatalog catalog) {}
 
@@ -50,6 +55,7 @@ final class SyncRounds implements AutoCloseable {
     private final OffsetSync offsets;
     private final AccessSync access;
     private final SchemaSync schemas;
+    private final LateRecords late;
     private final Schedule topicRounds;
     private final Schedule offsetRounds;
     private final Schedule accessRounds;
@@ -57,7 +63,10 @@ final class SyncRounds implements AutoCloseable {
     private final AdminResponses responses = AdminResponses.ofHeap();
     private Source source;
     private boolean released;
+    private long lateDueMs = Long.MIN_VALUE;
     private volatile SyncStatus status = SyncStatus.STARTING;
+    /** The status once all topics are promoted, when only late records matter. */
+    private volatile SyncStatus finishedStatus = SyncStatus.STARTING;
 
     SyncRounds(
             LocalLink local,
@@ -66,7 +75,8 @@ final class SyncRounds implements AutoCloseable {
             TopicSync topics,
             OffsetSync offsets,
             AccessSync access,
-            SchemaSync schemas) {
+            SchemaSync schemas,
+            LateRecords late) {
         this.local = local;
         this.catalogs = catalogs;
         this.logins = logins;
@@ -74,6 +84,7 @@ final class SyncRounds implements AutoCloseable {
         this.offsets = offsets;
         this.access = access;
         this.schemas = schemas;
+        this.late = late;
         topicRounds = new Schedule(INTERVAL_MS, this::syncTopics);
         offsetRounds = new Schedule(INTERVAL_MS, this::syncOffsets);
         accessRounds = new Schedule(ACCESS_INTERVAL_MS, this::syncAccess);
@@ -81,16 +92,25 @@ final class SyncRounds implements AutoCloseable {
     }
 
     SyncStatus status() {
-        return status;
+        return isFinished() ? finishedStatus : status;
+    }
+
+    private boolean isFinished() {
+        return local.image().mirrorLink(local.id()).map(MirrorLink::finished).orElse(true);
     }
 
     /** Runs the most overdue round, if any, and returns the time until the next one, in milliseconds. */
     long poll() {
         Optional<MirrorLink> link = local.image().mirrorLink(local.id());
+        boolean watches =
+                link.filter(one -> !one.paused() && LateRecords.watches(one)).isPresent();
         if (link.isEmpty() || link.get().finished()) {
-            disconnect();
             releaseClaims();
-            status = new SyncStatus(status.topicsSyncedMs(), status.offsetsSyncedMs(), "", List.of(), 0);
+            if (watches) {
+                findLateRecords();
+            } else {
+                disconnect();
+            }
             return INTERVAL_MS;
         }
         if (link.get().paused()) {
@@ -100,6 +120,9 @@ final class SyncRounds implements AutoCloseable {
         released = false;
         if (source != null && !isCurrent(link.get())) {
             disconnect();
+        }
+        if (watches && topicRounds.error.isEmpty()) {
+            findLateRecords();
         }
         Schedule next = Collections.min(schedules, Comparator.comparingLong(each -> each.dueMs));
         long waitMs = next.dueMs - local.runtime().monotonicMs();
@@ -112,6 +135,27 @@ final class SyncRounds implements AutoCloseable {
             LOG.debug("event=mirror_sync_retry link={}", link.get().name(), e); // the status has the reason
         }
         return 0;
+    }
+
+    /** A failure is no problem of the link, because operators shut the source down after a migration. */
+    private void findLateRecords() {
+        long startMs = local.runtime().monotonicMs();
+        if (startMs < lateDueMs) {
+            return;
+        }
+        long pauseMs = MAX_PAUSE_MS;
+        try {
+            pauseMs = late.run(connect().admin());
+        } catch (RuntimeException e) {
+            LOG.debug("event=mirror_late_records_unchecked", e);
+            if (isFinished()) {
+                disconnect();
+            }
+        }
+        long nowMs = local.runtime().monotonicMs();
+        lateDueMs = nowMs + Math.max(pauseMs, Math.min(MAX_LATE_PAUSE_MS, LATE_IDLE_RATIO * (nowMs - startMs)));
+        finishedStatus =
+                new SyncStatus(-1, -1, "", late.notes().list(), late.notes().omitted());
     }
 
     List<SyncNote> discover() {
@@ -204,8 +248,8 @@ final class SyncRounds implements AutoCloseable {
     }
 
     private void publish() {
-        List<SyncNotes> all =
-                List.of(topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes(), schemas.notes());
+        List<SyncNotes> all = List.of(
+                late.notes(), topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes(), schemas.notes());
         String error = schedules.stream()
                 .map(each -> each.error)
                 .filter(each -> !each.isEmpty())
@@ -248,7 +292,7 @@ final class SyncRounds implements AutoCloseable {
     @Override
     public void close() {
         disconnect();
-        if (local.image().mirrorLink(local.id()).map(MirrorLink::finished).orElse(true)) {
+        if (isFinished()) {
             releaseClaims();
         }
     }

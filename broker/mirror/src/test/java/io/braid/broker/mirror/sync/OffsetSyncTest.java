@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -45,6 +46,11 @@ class OffsetSyncTest {
             }
             committed.values().removeIf(offset -> offset == CopyOffsetsRequest.Offset.DELETED);
             return Collections.nCopies(groups.size(), result);
+        }
+
+        @Override
+        public Optional<Map<OffsetRangesRequest.Partition, Long>> queues(String groupId) {
+            return Optional.empty();
         }
 
         @Override

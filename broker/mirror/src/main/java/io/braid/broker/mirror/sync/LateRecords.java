@@ -1,0 +1,190 @@
+package io.braid.broker.mirror.sync;
+
+import io.braid.broker.peer.OffsetRangesRequest.Partition;
+import io.braid.broker.peer.OffsetRangesResponse.Range;
+import io.braid.image.ClusterImage;
+import io.braid.image.MirrorLink;
+import io.braid.image.Promotion;
+import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds records that the source has received after a topic's promotion, as from a producer that paused during it. It
+ * sweeps the promoted topics one page at a time, so its cost per second does not grow with their number. The logs store where
+ * the copies ended, so a new driver finds the same records. Owned by the sync thread; blocks.
+ */
+final class LateRecords {
+    private static final int PAGE = 2_000;
+    private static final long PAGE_PAUSE_MS = 1_000;
+    private static final long SWEEP_PAUSE_MS = 5_000;
+    /** Keeps a partition without a leader from delaying the link's other rounds for long. */
+    private static final int TIMEOUT_MS = 5_000;
+
+    private final LocalLink local;
+    private final OffsetTarget target;
+
+    /** The findings of the previous sweep and the current one. */
+    private SyncNotes notes = new SyncNotes();
+
+    private SyncNotes ofSweep = new SyncNotes();
+    /** Whether the sweep has skipped a partition, so that it cannot withdraw earlier findings. */
+    private boolean incomplete;
+
+    private String lastTopic = "";
+    /** The unchecked partitions of the topics that were described last. */
+    private Iterator<SourcePartition> described = Collections.emptyIterator();
+
+    private record SourcePartition(TopicImage copy, TopicPartition name) {}
+
+    LateRecords(LocalLink local, OffsetTarget target) {
+        this.local = local;
+        this.target = target;
+    }
+
+    SyncNotes notes() {
+        return notes;
+    }
+
+    /** Returns whether the link has a promotion to watch. With a forced one, the operator has accepted the loss. */
+    static boolean watches(MirrorLink link) {
+        return link.promotions().stream().anyMatch(one -> one.done() && !one.forced())
+                || link.promoted().scopes().stream().anyMatch(scope -> !wasForced(link, scope));
+    }
+
+    private static boolean wasForced(MirrorLink link, TopicScope scope) {
+        return link.promotions().stream()
+                .filter(one -> one.done() && one.scope().contains(scope))
+                .reduce((one, other) -> one.scope().contains(other.scope()) ? other : one)
+                .filter(Promotion::forced)
+                .isPresent();
+    }
+
+    /** Checks the next page, and returns the pause before the following one. A page that fails waits for the next sweep. */
+    long run(Admin source) {
+        try {
+            if (!described.hasNext()) {
+                describe(nextTopics(), source);
+            }
+            check(Pages.next(described, PAGE), source);
+        } catch (RuntimeException e) {
+            incomplete = true;
+            throw e;
+        }
+        if (described.hasNext() || !nextTopics().isEmpty()) {
+            return PAGE_PAUSE_MS;
+        }
+        notes = incomplete ? notes : ofSweep;
+        incomplete = false;
+        ofSweep = new SyncNotes();
+        lastTopic = "";
+        return SWEEP_PAUSE_MS;
+    }
+
+    private List<TopicImage> nextTopics() {
+        ClusterImage image = local.image();
+        List<TopicImage> page = new ArrayList<>();
+        int partitions = 0;
+        for (TopicScope scope : local.in(image).promoted().scopes()) {
+            Iterator<TopicImage> rest = image.topicsAfter(scope, lastTopic).iterator();
+            while (partitions < PAGE && rest.hasNext()) {
+                TopicImage topic = rest.next();
+                page.add(topic);
+                partitions += topic.partitionCount();
+            }
+        }
+        return page;
+    }
+
+    private void describe(List<TopicImage> topics, Admin source) {
+        MirrorLink link = local.in(local.image());
+        lastTopic = topics.isEmpty() ? lastTopic : topics.get(topics.size() - 1).name();
+        List<TopicImage> copies = topics.stream()
+                .filter(topic -> link.created(topic) && !wasForced(link, TopicScope.topic(topic.name())))
+                .toList();
+        Map<String, TopicDescription> originals = new KafkaCatalog(source)
+                .descriptions(copies.stream().map(TopicImage::name).toList());
+        List<SourcePartition> partitions = new ArrayList<>();
+        for (TopicImage copy : copies) {
+            TopicDescription original = originals.get(copy.name());
+            if (original != null && TopicDiscovery.isSourceOf(KafkaCatalog.id(original), copy)) {
+                original.partitions()
+                        .forEach(one -> partitions.add(
+                                new SourcePartition(copy, new TopicPartition(copy.name(), one.partition()))));
+            }
+        }
+        described = partitions.iterator();
+    }
+
+    private void check(List<SourcePartition> page, Admin source) {
+        Map<TopicPartition, Long> copied = copiedEnds(page);
+        Map<TopicPartition, Long> ends = offsets(source, copied.keySet(), OffsetSpec.latest());
+        ends.entrySet().removeIf(end -> end.getValue() <= copied.get(end.getKey()));
+        offsets(source, ends.keySet(), OffsetSpec.earliest()).forEach((name, start) -> {
+            if (start < ends.get(name)) {
+                String message = "the source has received offsets " + Math.max(start, copied.get(name)) + " to "
+                        + (ends.get(name) - 1) + " of " + name
+                        + " after the promotion; move their producer to this cluster, produce them again here, and then delete them at the source or delete the link";
+                notes.addGap(SyncNote.Kind.TOPIC, name.topic(), message, "");
+                ofSweep.addGap(SyncNote.Kind.TOPIC, name.topic(), message, "");
+            }
+        });
+    }
+
+    /** Omits the partitions without a leader here. */
+    private Map<TopicPartition, Long> copiedEnds(List<SourcePartition> page) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        List<SourcePartition> stored = new ArrayList<>();
+        for (SourcePartition one : page) {
+            if (one.name().partition() < one.copy().partitionCount()) {
+                stored.add(one);
+            } else {
+                ends.put(one.name(), 0L);
+            }
+        }
+        Iterator<Range> ranges = target.ranges(stored.stream()
+                        .map(one -> new Partition(one.copy().id(), one.name().partition()))
+                        .toList())
+                .iterator();
+        ClusterImage image = local.image();
+        for (SourcePartition one : stored) {
+            Range range = ranges.next();
+            if (range.isKnown()) {
+                // A move lowers the copied end if the last copied batch was deleted.
+                boolean exact = range.copiedEnd() >= 0
+                        && !image.topic(one.copy().id())
+                                .orElse(one.copy())
+                                .relocation(one.name().partition())
+                                .hasMoved();
+                ends.put(one.name(), exact ? range.copiedEnd() : range.highWatermark());
+            } else {
+                incomplete = true;
+            }
+        }
+        return ends;
+    }
+
+    /** Omits the partitions that the source cannot report now. */
+    private Map<TopicPartition, Long> offsets(Admin source, Collection<TopicPartition> names, OffsetSpec spec) {
+        var result = source.listOffsets(
+                names.stream().collect(Collectors.toMap(name -> name, name -> spec)),
+                new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        names.forEach(name -> SourceCalls.awaitUnless("list the offsets", result.partitionResult(name), error -> true)
+                .ifPresent(found -> offsets.put(name, found.offset())));
+        incomplete |= offsets.size() < names.size();
+        return offsets;
+    }
+}
