@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -18,22 +19,40 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
  * it. The headers fill the target's producer table, and lie below its log start offset. Stateless.
  */
 final class DeletedProducers {
-    /** The headers of this many producers take 6 MB. Those that wrote earlier count as expired. */
+    /** The headers of this many producers take 6 MB. Further producers follow in the next chunks. */
     private static final int MAX_PRODUCERS = 100_000;
 
     private DeletedProducers() {}
 
-    /** Returns the headers, followed by the partition's first batches. Blocks. */
-    static byte[] prepend(TableSnapshot tables, CopyKey key, long logStartOffset, byte[] batches) {
-        PriorityQueue<ProducerState> producers =
-                new PriorityQueue<>(Comparator.comparingLong(ProducerState::lastOffset));
+    /**
+     * The content of a chunk.
+     *
+     * @param last whether the bytes have all remaining headers, followed by the partition's first batches
+     */
+    @SuppressWarnings("ArrayRecordComponent") // the bytes go into one request without a copy
+    record Page(byte[] bytes, boolean last) {}
+
+    /** Returns the next headers at or after {@code fromOffset}. Blocks. */
+    static Page prepend(TableSnapshot tables, CopyKey key, long fromOffset, long logStartOffset, byte[] batches) {
+        List<ProducerState> producers = oldest(tables, key, fromOffset, logStartOffset);
+        boolean last = producers.size() < MAX_PRODUCERS;
+        ByteBuffer all = ByteBuffer.allocate(producers.size() * BatchHeader.SIZE + (last ? batches.length : 0));
+        producers.forEach(producer -> writeHeader(all, producer));
+        return new Page((last ? all.put(batches) : all).array(), last);
+    }
+
+    /** Returns the first producers whose last batch ends within a range, in offset order. */
+    private static List<ProducerState> oldest(TableSnapshot tables, CopyKey key, long fromOffset, long endOffset) {
+        Comparator<ProducerState> byOffset = Comparator.comparingLong(ProducerState::lastOffset);
+        PriorityQueue<ProducerState> producers = new PriorityQueue<>(byOffset.reversed());
         try (TableReader reader = tables.reader()) {
             reader.forEachProducer(
                     key.topicId().getMostSignificantBits(),
                     key.topicId().getLeastSignificantBits(),
                     key.storedAs(),
                     producer -> {
-                        if (producer.lastOffset() < logStartOffset
+                        if (producer.lastOffset() >= fromOffset
+                                && producer.lastOffset() < endOffset
                                 && producers.add(producer)
                                 && producers.size() > MAX_PRODUCERS) {
                             producers.remove();
@@ -42,11 +61,7 @@ final class DeletedProducers {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        ByteBuffer all = ByteBuffer.allocate(producers.size() * BatchHeader.SIZE + batches.length);
-        while (!producers.isEmpty()) {
-            writeHeader(all, producers.remove());
-        }
-        return all.put(batches).array();
+        return producers.stream().sorted(byOffset).toList();
     }
 
     private static void writeHeader(ByteBuffer out, ProducerState producer) {

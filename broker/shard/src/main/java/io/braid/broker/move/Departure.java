@@ -1,5 +1,6 @@
 package io.braid.broker.move;
 
+import io.braid.broker.move.DeletedProducers.Page;
 import io.braid.broker.move.MoveEnvironment.Allowance;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveRequest.Chunk;
@@ -44,6 +45,9 @@ final class Departure extends MoveTask {
     private final Relocation.Move move;
 
     private long copiedEnd;
+    /** The end of the last chunk that had only {@link DeletedProducers}. The log start offset is expected beyond it. */
+    private long headersEnd;
+
     private boolean caughtUp;
     /** Whether the target has fsynced the copy, so that a power failure after the switch loses only recent records. */
     private boolean flushed;
@@ -134,7 +138,7 @@ final class Departure extends MoveTask {
     /** Returns whether batches were deleted before they were copied. The target would have stale producers and transactions. */
     private boolean isOutrun() {
         long logStart = host.replica().copies().position(row()).logStartOffset();
-        return logStart > gap.join() || (copiedEnd > 0 && logStart > copiedEnd);
+        return logStart > gap.join() || (copiedEnd > headersEnd && logStart > copiedEnd);
     }
 
     /** Sends an empty chunk, which neither a throttle nor an unreadable batch can delay. */
@@ -240,22 +244,24 @@ final class Departure extends MoveTask {
                 failure == null && batches.length > 0 && BatchHeader.baseOffset(ByteBuffer.wrap(batches), 0) > first
                         ? first
                         : NO_GAP);
-        CompletableFuture<byte[]> complete = from < logStart ? withDeletedProducers(read, logStart) : read;
+        CompletableFuture<Page> complete = from < logStart
+                ? withDeletedProducers(read, from, logStart)
+                : read.thenApply(batches -> new Page(batches, true));
         CompletableFuture<MoveResponse> sent = gap.thenCompose(ignored -> complete)
-                .thenCompose(batches -> {
+                .thenCompose(page -> {
                     if (read.join().length == 0 && first < highWatermark) {
                         return CompletableFuture.failedFuture(
                                 new IOException("the log has no batch at offset " + first));
                     }
-                    long end = endOffset(read.join(), first);
+                    long end = endOffset(page.last() ? read.join() : page.bytes(), first);
                     Chunk chunk = new Chunk(
                             round,
                             from,
                             end,
-                            logStart,
+                            Math.min(logStart, end),
                             position.copy().endOffset(),
                             relocation.leaderEpoch(leaderEpoch),
-                            batches,
+                            page.bytes(),
                             false,
                             handover.filter(last -> end == position.endOffset()));
                     return send(chunk);
@@ -263,12 +269,19 @@ final class Departure extends MoveTask {
         after(
                 sent.whenComplete((response, failure) ->
                         allowance.release().accept(read.isCompletedExceptionally() ? 0 : read.join().length)),
-                (response, nowMs) -> onResponse(response, highWatermark, nowMs));
+                (response, nowMs) -> {
+                    Page page = complete.join();
+                    if (!page.last() && response.endOffset() == endOffset(page.bytes(), first)) {
+                        headersEnd = response.endOffset();
+                    }
+                    onResponse(response, highWatermark, nowMs);
+                });
     }
 
-    private CompletableFuture<byte[]> withDeletedProducers(CompletableFuture<byte[]> read, long logStart) {
+    private CompletableFuture<Page> withDeletedProducers(CompletableFuture<byte[]> read, long from, long logStart) {
         TableSnapshot tables = host.log().tableSnapshot();
-        return read.thenApplyAsync(batches -> DeletedProducers.prepend(tables, key, logStart, batches), host.readers());
+        return read.thenApplyAsync(
+                batches -> DeletedProducers.prepend(tables, key, from, logStart, batches), host.readers());
     }
 
     private static long endOffset(byte[] batches, long ifEmpty) {
