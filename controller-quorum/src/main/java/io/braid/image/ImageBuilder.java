@@ -313,7 +313,11 @@ public final class ImageBuilder {
 
     void relocate(Uuid id, List<Relocation> changes, int nextStoredAs) {
         TopicImage topic = requireTopic(id);
-        replace(topic, topic.withRelocations(topic.relocations().with(changes, nextStoredAs)));
+        Relocations now = topic.relocations().with(changes, nextStoredAs);
+        if (metadataVersion >= Relocations.PRUNING_VERSION) {
+            now = now.withoutRedundant(changes, topic.placements());
+        }
+        replace(topic, topic.withRelocations(now));
     }
 
     private void replace(TopicImage old, TopicImage now) {

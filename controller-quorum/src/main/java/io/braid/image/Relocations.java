@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** A topic's exceptions to its placement. Immutable; a change shares everything else with the original. */
 public final class Relocations {
+    /** The first {@code metadata.version} at which a cancelled move leaves no exception. */
+    public static final short PRUNING_VERSION = 16;
+
     public static final Relocations NONE = new Relocations(
             empty(Relocation::partition), empty(Pair::key), empty(Pair::key), PartitionKey.FIRST_MOVED, 0, 0);
 
@@ -152,6 +155,26 @@ public final class Relocations {
         }
         return new Relocations(
                 partitions.done(), newCopies.done(), newShards.done(), newNextStoredAs, nowActive, nowLeftovers);
+    }
+
+    /**
+     * Removes the candidates that only repeat the topic's placement, as after a cancelled move. The last exception stays,
+     * because snapshots store {@link #nextStoredAs} only for a topic that has one.
+     */
+    Relocations withoutRedundant(List<Relocation> candidates, Placements placements) {
+        HashTrie.Edit<Integer, Relocation> partitions = byPartition.edit();
+        HashTrie.Edit<Integer, Pair> newShards = shards.edit();
+        int left = size();
+        for (Relocation candidate : candidates) {
+            int partition = candidate.partition();
+            Relocation placed = Relocation.at(partition, placements.shardOf(partition));
+            if (left > 1 && placed.equals(partitions.get(partition))) {
+                partitions.remove(placed);
+                countShards(placed, newShards, -1);
+                left--;
+            }
+        }
+        return new Relocations(partitions.done(), copies, newShards.done(), nextStoredAs, active, leftovers);
     }
 
     private static void forEachCopy(Relocation relocation, Consumer<Pair> action) {

@@ -68,6 +68,29 @@ class PartitionMovesTest {
     }
 
     @Test
+    void cancelledMovesDoNotCountAsPlacedPartitions() {
+        MoveStep.ToShard away = new MoveStep.ToShard(topic("t").shardOf(0), false);
+        apply(new Command.MovePartitions(List.of(new MoveStep(topic("t").id(), 1, away)), POLICY));
+        move(new MoveStep.ToShard(otherShard(), false));
+        move(begin());
+        Location abandoned = relocation().incoming().orElseThrow();
+
+        move(new MoveStep.Cancel());
+        assertThat(topic("t").relocations().size())
+                .as("while the copy awaits its deletion")
+                .isEqualTo(2);
+        move(new MoveStep.Release(abandoned));
+        assertThat(topic("t").relocations().sorted())
+                .extracting(Relocation::partition)
+                .containsExactly(1);
+
+        apply(new Command.MovePartitions(List.of(new MoveStep(topic("t").id(), 1, new MoveStep.Cancel())), POLICY));
+        move(new MoveStep.ToShard(otherShard(), false));
+        move(begin());
+        assertThat(relocation().incoming().orElseThrow().storedAs()).isGreaterThan(abandoned.storedAs());
+    }
+
+    @Test
     void viewCancelsAutomaticMove() {
         move(new MoveStep.ToShard(otherShard(), true));
         move(begin());
