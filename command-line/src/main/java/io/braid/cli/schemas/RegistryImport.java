@@ -22,24 +22,32 @@ import java.util.function.Consumer;
 
 /**
  * Copies the subjects of one registry to another. Only the subjects in progress have the mode IMPORT, so the target stays
- * in service. A rejected version or setting is reported, and the import continues. Single use.
+ * in service. A rejected version or setting is reported, and the import continues. The import removes nothing, because it cannot
+ * distinguish the source's deletions from the target's own additions, so it reports them too. Single use.
  */
 final class RegistryImport {
     private final RegistryApi source;
     private final RegistryApi target;
     private final Progress progress;
     private final Consumer<String> problems;
+    private final Consumer<String> warnings;
     private final Map<String, Subject> subjects = new TreeMap<>();
-    private final Set<String> targetSubjects = new HashSet<>();
+    private final Set<String> targetSubjects = new TreeSet<>();
     private int imported;
     private int existing;
     private int omitted;
 
-    RegistryImport(RegistryApi source, RegistryApi target, Progress progress, Consumer<String> problems) {
+    RegistryImport(
+            RegistryApi source,
+            RegistryApi target,
+            Progress progress,
+            Consumer<String> problems,
+            Consumer<String> warnings) {
         this.source = source;
         this.target = target;
         this.progress = progress;
         this.problems = problems;
+        this.warnings = warnings;
     }
 
     /** Copies the subjects and the global settings, and returns the totals. */
@@ -59,10 +67,56 @@ final class RegistryImport {
                             + "; run it again, because unfinished subjects remain in the mode IMPORT",
                     e);
         }
+        attempt("the subjects that have only settings", this::copySettingsWithoutVersions);
+        attempt("the global mode", this::compareGlobalModes);
+        targetSubjects.stream()
+                .filter(name -> !subjects.containsKey(name))
+                .forEach(name -> warn("subject " + name
+                        + " exists only here; if the source has deleted it, run braid schemas delete --permanent"));
         return Fields.of("subjects", subjects.size())
                 .with("imported", imported)
                 .with("existing", existing)
                 .with("omitted", omitted);
+    }
+
+    private void copySettingsWithoutVersions() throws IOException {
+        Set<String> names = configuredSubjects(source);
+        if (names.isEmpty()) {
+            warn(
+                    "the source cannot list the subjects that have only settings, such as aliases; if it has any, configure them here");
+        }
+        names.addAll(configuredSubjects(target));
+        for (String name : names) {
+            if (!name.isEmpty() && !subjects.containsKey(name) && !targetSubjects.contains(name)) {
+                new Subject(name).finishWithSettings();
+            }
+        }
+    }
+
+    /** Returns the subjects with settings and "", or nothing if the registry ignores or rejects Braid's parameter. */
+    private static Set<String> configuredSubjects(RegistryApi registry) throws IOException {
+        Set<String> names = new TreeSet<>();
+        try {
+            registry.get("/subjects?configuredOnly=true").forEach(name -> names.add(name.asText()));
+        } catch (RejectedException e) {
+            return names;
+        }
+        return names.contains("") ? names : new TreeSet<>();
+    }
+
+    /** The mode is not copied, because operators make the source read-only for the last import. */
+    private void compareGlobalModes() throws IOException {
+        String mode;
+        try {
+            mode = source.find("/mode").path("mode").asText();
+        } catch (RejectedException e) {
+            warn("the source's global mode is unknown: " + e.getMessage());
+            return;
+        }
+        if (!mode.isEmpty() && !mode.equals(target.find("/mode").path("mode").asText())) {
+            warn("the source's global mode " + mode + " was not copied; to use it here, run braid schemas mode --set "
+                    + mode);
+        }
     }
 
     /** Some registries list the subjects of all contexts, and others only those of the default context. */
@@ -78,7 +132,10 @@ final class RegistryImport {
 
     private void copyConfig(String path) throws IOException {
         JsonNode config = source.find(path);
-        JsonNode current = config.isEmpty() ? config : target.find(path);
+        JsonNode current = target.find(path);
+        if (config.isEmpty() ? !current.isEmpty() : current.has("normalize") && !config.hasNonNull("normalize")) {
+            warnOfLocalSetting(path);
+        }
         Fields changed = new Fields();
         config.forEachEntry((key, value) -> {
             boolean unset = value.isEmpty() && List.of("", "false").contains(value.asText(""));
@@ -116,6 +173,15 @@ final class RegistryImport {
         problems.accept("omitted " + item + ": " + reason);
     }
 
+    private void warnOfLocalSetting(String path) {
+        warn(path + " has a setting that the source lacks; if the source has removed it, remove it here too");
+    }
+
+    private void warn(String message) {
+        progress.close();
+        warnings.accept(message);
+    }
+
     private final class Subject {
         private final String name;
         private final String modePath;
@@ -141,6 +207,11 @@ final class RegistryImport {
             setMode("IMPORT");
             finalMode = Optional.of(mode.equals("IMPORT") ? "" : mode);
             all.forEach(version -> pending.add(version.asInt()));
+            inTarget.stream()
+                    .filter(version -> !pending.contains(version))
+                    .forEach(version -> omit(
+                            "the deletion of " + label(version),
+                            "it exists only here; if the source has deleted it, run braid schemas delete --permanent"));
         }
 
         /** Copies the versions in order, each after its references. Returns whether the target has {@code last}. */
@@ -186,9 +257,19 @@ final class RegistryImport {
         }
 
         void finish() throws IOException {
-            if (!copied.isEmpty()) {
-                attempt("the settings of subject " + name, this::copySettings);
+            if (copied.isEmpty()) {
+                setFinalMode();
+            } else {
+                finishWithSettings();
             }
+        }
+
+        void finishWithSettings() throws IOException {
+            attempt("the settings of subject " + name, this::copySettings);
+            setFinalMode();
+        }
+
+        private void setFinalMode() throws IOException {
             if (finalMode.isPresent()) {
                 attempt("the mode of subject " + name, () -> setMode(finalMode.get()));
             }
@@ -199,6 +280,11 @@ final class RegistryImport {
             String mode = source.find(modePath).path("mode").asText();
             if (mode.startsWith("READONLY")) {
                 finalMode = Optional.of(mode);
+            } else if ((started
+                            ? finalMode.orElse("")
+                            : target.find(modePath).path("mode").asText())
+                    .startsWith("READONLY")) {
+                warnOfLocalSetting(modePath);
             }
         }
 

@@ -45,7 +45,7 @@ final class SchemasImportCommand extends RegistryCommand {
         List<String> subjects = subjects(source);
         Fields totals;
         try (Progress progress = Progress.ofWork(console, "versions checked")) {
-            totals = new RegistryImport(source, target, progress, this::fail).copy(subjects);
+            totals = new RegistryImport(source, target, progress, this::fail, console::error).copy(subjects);
         }
         print(totals, Fields.text(totals));
     }

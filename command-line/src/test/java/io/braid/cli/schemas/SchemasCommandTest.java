@@ -206,6 +206,7 @@ class SchemasCommandTest {
             serve(source, "taken", 7003, "'float'");
             serve(source, "dependent", 7004, "'bytes'", "taken");
             source.respond("/config/good", 200, "{\"compatibilityGroup\":\"major\",\"validateFields\":false}");
+            source.respond("/mode", 200, "{\"mode\":\"READONLY\"}");
             String command = "schemas import " + source.url();
             assertThat(run("", command).err()).contains("HTTP 401", "--source-config");
 
@@ -217,7 +218,13 @@ class SchemasCommandTest {
             assertThat(run.code()).isOne();
             assertThat(run.err())
                     .contains(
-                            "subject broken", "subject taken", "subject dependent", ":.eu:good", "compatibilityGroup");
+                            "subject broken",
+                            "subject taken",
+                            "subject dependent",
+                            ":.eu:good",
+                            "compatibilityGroup",
+                            "have only settings",
+                            "global mode READONLY");
             assertThat(schemas("show --id 00000000-0000-0000-0000-000000007001 --json"))
                     .contains("\"id\":7001");
             assertThat(schemas("mode taken")).contains("READWRITE");
@@ -233,6 +240,9 @@ class SchemasCommandTest {
                 + " --reference Order=z.base:latest");
         schemas("compatibility z.base --set none");
         schemas("mode z.base --set readonly");
+        schemas("compatibility z.planned --set full");
+        schemas("register z.erased " + file("4.avsc", MockRegistry.ORDER));
+        schemas("register z.erased " + file("5.avsc", WITH_NOTE));
         try (TestNode copy = TestNode.start(directory.resolve("copy"))) {
             Function<String, CommandLineRun> onCopy = command ->
                     CommandLineRun.of(("schemas " + command + " --bootstrap " + copy.bootstrap()).split(" "));
@@ -245,9 +255,25 @@ class SchemasCommandTest {
             assertThat(onCopy.apply(command).out()).contains("imported=0", "omitted=0");
 
             for (String query : List.of(
-                    "list --deleted", "show a.list 1 --json", "compatibility z.base", "mode z.base", "mode a.list")) {
+                    "list --deleted",
+                    "show a.list 1 --json",
+                    "compatibility z.base",
+                    "compatibility z.planned",
+                    "mode z.base",
+                    "mode a.list")) {
                 assertThat(onCopy.apply(query).out()).isEqualTo(schemas(query));
             }
+
+            schemas("delete z.erased 1 --permanent");
+            schemas("delete a.list --permanent");
+            schemas("compatibility z.planned --reset");
+            schemas("mode z.base --reset");
+            CommandLineRun last = onCopy.apply(command);
+            assertThat(last.err())
+                    .contains("version 1 of subject z.erased", "subject a.list", "/config/z.planned", "/mode/z.base")
+                    .hasLineCount(4);
+            assertThat(last.out()).contains("omitted=1");
+            assertThat(last.code()).isOne();
         }
     }
 

@@ -3,13 +3,16 @@ package io.braid.broker.http.registry;
 import io.braid.broker.config.RecordPart;
 import io.braid.broker.schema.registry.RegistryException;
 import io.braid.broker.schema.registry.Subjects;
+import io.braid.image.SchemaRecord;
 import io.braid.image.SchemaSubject;
+import io.braid.image.SchemaTable;
 import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
 import io.braid.protocol.json.Fields;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads schemas, subjects and versions. Lists omit the entries that the caller may not read. Stateless. */
@@ -17,9 +20,23 @@ final class ReadRoutes {
     private ReadRoutes() {}
 
     static Stream<String> subjects(RegistryCall call) {
+        if (call.query().flag("configuredOnly")) {
+            return call.page(configured(call));
+        }
         return call.page(matching(call)
                 .filter(subject -> call.lists(subject.latest().isEmpty()))
                 .map(SchemaSubject::name));
+    }
+
+    /** Starts with the global scope, by which an import recognizes that the registry supports this listing. */
+    private static Stream<String> configured(RegistryCall call) {
+        return Stream.concat(
+                Stream.of(SchemaTable.GLOBAL),
+                call.table().allSettings().stream()
+                        .map(SchemaRecord.SettingsChanged::subject)
+                        .filter(name -> !name.equals(SchemaTable.GLOBAL))
+                        .filter(selection(call))
+                        .sorted());
     }
 
     static Stream<Fields> schemas(RegistryCall call) {
@@ -32,11 +49,14 @@ final class ReadRoutes {
     }
 
     private static Stream<SchemaSubject> matching(RegistryCall call) {
+        Predicate<String> selected = selection(call);
+        return call.table().subjects().stream().filter(subject -> selected.test(subject.name()));
+    }
+
+    private static Predicate<String> selection(RegistryCall call) {
         // Clients name all contexts as ":*:", and the default context as ":.:".
         String prefix = call.query().text("subjectPrefix", "").replaceFirst("^:[*.]:", "");
-        return call.table().subjects().stream()
-                .filter(subject ->
-                        subject.name().startsWith(prefix) && call.access().mayRead(subject.name()));
+        return subject -> subject.startsWith(prefix) && call.access().mayRead(subject);
     }
 
     static CompletableFuture<Fields> byId(RegistryCall call) {
