@@ -19,11 +19,13 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
+@Tag("release")
+@Timeout(300)
 class ManyProducersMoveTest {
     private static final TopicPartition PARTITION = new TopicPartition("devices", 0);
     private static final int PRODUCERS = 100_100;

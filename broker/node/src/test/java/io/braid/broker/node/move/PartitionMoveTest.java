@@ -166,7 +166,7 @@ class PartitionMoveTest {
         try {
             Waits.await("the range").untilAsserted(() -> assertThat(
                             sendToPeer(leaderOf("range"), request, group).ranges())
-                    .containsExactly(new OffsetRangesResponse.Range(0, 3)));
+                    .containsExactly(new OffsetRangesResponse.Range(0, 3, 0)));
         } finally {
             var unused = group.shutdownGracefully();
         }
