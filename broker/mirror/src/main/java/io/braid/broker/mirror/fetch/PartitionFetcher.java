@@ -82,6 +82,10 @@ public final class PartitionFetcher {
     private boolean sendsEpoch;
     /** Whether a Braid source has returned a gap, as it does for a topic that was compacted in the past. */
     private boolean sawGap;
+    /** See {@link SourceLeader#removesMarkers}. */
+    private boolean removesMarkers;
+    /** The end of the stored copy. Earlier releases may have left undecided transactions below it. */
+    private long inheritedEnd;
 
     /** The source's log start offset if it is beyond the copy, which then continues there; otherwise 0. */
     private long skipOffset;
@@ -162,6 +166,7 @@ public final class PartitionFetcher {
         position = stored;
         startOffset = stored.logStartOffset();
         endOffset = stored.endOffset();
+        inheritedEnd = endOffset;
         last = LastBatch.of(stored.copy());
         storedSyncMs = stamp.timeMs();
         skipOffset = 0;
@@ -209,6 +214,7 @@ public final class PartitionFetcher {
             unverified = checked;
             sendsEpoch = leader.checksEpochs();
             mode = leader.mode();
+            removesMarkers = leader.removesMarkers();
             heard = false;
             step = Step.FETCH;
         }
@@ -282,9 +288,23 @@ public final class PartitionFetcher {
             CommittedBatches.clearTransactionalFlags(records, batches.endOffset(), fetched.aborted());
         }
         BatchSummary summary = BatchSummary.of(batches, fetchOffset());
+        if (summary.gap() && mayLackCommitMarker(fetched)) {
+            return clock.appendsInFlight() > 0 ? Optional.empty() : stop(CopyFault.MARKER_MISSING);
+        }
         return mode == FetchMode.BRAID && (rules.compacted() || summary.gap())
                 ? switchToCommitted(summary.gap())
                 : copy(batches, summary, nowMs);
+    }
+
+    /** Returns whether an inherited transaction is still open, and the source does not list it as aborted. */
+    private boolean mayLackCommitMarker(Fetched fetched) {
+        return removesMarkers
+                && skipOffset == 0
+                && position.firstOpenOffset() < inheritedEnd
+                && fetched.aborted().stream()
+                                .filter(one -> one.firstOffset() < endOffset)
+                                .count()
+                        < position.openTransactions();
     }
 
     /** Moves the next fetch to the last batch if the source has more, and returns whether to discard these batches. */

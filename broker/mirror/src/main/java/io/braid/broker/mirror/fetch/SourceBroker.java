@@ -92,7 +92,9 @@ final class SourceBroker {
     private void join(ActivePartition partition) {
         boolean checksIds = version >= ID_VERSION && partition.core.hasSourceId();
         partition.waiting = false;
-        partition.core.onLeader(new SourceLeader(version >= EPOCH_VERSION, checksIds, mode), link.nowMs());
+        partition.core.onLeader(
+                new SourceLeader(version >= EPOCH_VERSION, checksIds, mode, connection.removesCommitMarkers()),
+                link.nowMs());
         if (link.hasFeed() && !partition.revisited) {
             partition.core.onSuspectedChange(partition.leaderEpoch);
         }

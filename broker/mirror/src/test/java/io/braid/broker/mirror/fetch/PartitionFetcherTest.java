@@ -38,9 +38,9 @@ class PartitionFetcherTest {
     private static final Uuid SOURCE_ID = new Uuid(7, 7);
     private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true, true);
     private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false, true);
-    private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA);
-    private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA);
-    private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
+    private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA, false);
+    private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA, false);
+    private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID, false);
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
     private long nowMs = 500_000 * HOUR_MS;
@@ -287,7 +287,7 @@ class PartitionFetcherTest {
     @ParameterizedTest
     @CsvSource({"KAFKA, true", "BRAID_COMMITTED, false"})
     void committedBatchesFromBraidDoNotDependOnMarkers(FetchMode mode, boolean flag) {
-        start(COMPACTED, new SourceLeader(true, true, mode), stored(0));
+        start(COMPACTED, new SourceLeader(true, true, mode, false), stored(0));
         // Producer 1 has lost the commit markers at 11 and 16. The response starts below the end of the copy.
         ByteBuffer log =
                 join(abort(1, 9), data(1, 10), data(1, 12), data(2, 13), abort(1, 14), data(1, 15), data(2, 17));
@@ -335,9 +335,22 @@ class PartitionFetcherTest {
         assertStops(fetch(abort(1, 12), 20), CopyFault.MARKER_MISSING);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 11, MARKER_MISSING", "true, 8, NONE", "false, 11, NONE"})
+    void laterAbortCannotHideATransactionThatLostItsCommitMarker(
+            boolean removesMarkers, long abortedFrom, CopyFault fault) {
+        start(COMPACTED, new SourceLeader(true, true, FetchMode.BRAID_COMMITTED, removesMarkers), stored(1));
+        ByteBuffer log = join(data(1, 11), abort(1, 12));
+
+        CopyPosition after = commit(fetcher.onFetched(
+                new Fetched(10, Errors.NONE, 13, 13, 0, false, log, List.of(aborted(1, abortedFrom))), nowMs));
+
+        assertThat(CopyFault.of(after.copy().fault())).isEqualTo(fault);
+    }
+
     @Test
     void fetchFromAnOldSourceHasNoLastFetchedEpoch() {
-        start(PLAIN, new SourceLeader(false, false, FetchMode.KAFKA), stored(0));
+        start(PLAIN, new SourceLeader(false, false, FetchMode.KAFKA, false), stored(0));
 
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
     }
