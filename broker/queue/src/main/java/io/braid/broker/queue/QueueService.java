@@ -268,7 +268,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private CompletableFuture<QueueStatus> status(QueueSummary summary, boolean details) {
         return reads.read(
                         QueueReads.Request.of(summary.status().id(), summary.oldestOffset(), !details),
-                        (log, mayBlock) -> StatusReader.read(log, summary, details))
+                        (log, mayBlock) -> StatusReader.read(log, summary, details, node::retentionOf, node.nowMs()))
                 .exceptionallyCompose(
                         thrown -> thrown instanceof IOException || thrown.getCause() instanceof IOException
                                 ? CompletableFuture.completedFuture(summary.status())

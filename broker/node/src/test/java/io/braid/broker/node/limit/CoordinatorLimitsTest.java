@@ -475,7 +475,8 @@ class CoordinatorLimitsTest {
                 .isEqualTo(checkpoints);
         awaitLong("the normal group is listed").untilAsserted(() -> assertThat(get("/v1/groups?prefix=" + NORMAL))
                 .contains('"' + NORMAL + '"', "incomplete"));
-        assertThat(listGroups().errorCode()).isEqualTo(Errors.COORDINATOR_NOT_AVAILABLE.code());
+        awaitLong("ListGroups fails instead of omitting groups")
+                .until(() -> Errors.forCode(listGroups().errorCode()), Errors.COORDINATOR_NOT_AVAILABLE::equals);
         awaitLong("a producer can be initialized").until(() -> initProducer(NORMAL, 1000), Errors.NONE::equals);
     }
 

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -86,6 +87,55 @@ class QueueLossTest {
         ok("PATCH", "topics/" + topic, "{'settings': {'retention.ms': 1}}");
 
         awaitStatus(name, "removed 20 of");
+    }
+
+    @Test
+    void expiryBehindTheOldestJobOfAViewIsReported() throws Exception {
+        String kept = source("mixed", true, "");
+        String small = source("mixed.small", false, "'retention.ms': -1, 'retention.bytes': 1, 'segment.ms': 100");
+        configure("mixed", "'share.ordering': 'none'");
+        try (Admin admin = node.admin()) {
+            admin.alterShareGroupOffsets("mixed", Map.of(new TopicPartition("mixed", 0), 0L))
+                    .all()
+                    .get();
+        }
+        write(kept, 1, "{'value': 'v', 'timestamp': " + (System.currentTimeMillis() - 160 * HOUR_MS) + "}");
+        awaitStatus("mixed", "Unfinished records reach retention.ms");
+
+        for (int batch = 0; batch < 3; batch++) {
+            write(
+                    small,
+                    1,
+                    "{'value': 'v', 'timestamp': " + (System.currentTimeMillis() - (3 - batch) * HOUR_MS) + "}");
+        }
+
+        awaitStatus("mixed", "removed at least");
+    }
+
+    @Test
+    void jobsOfAnAddedPartitionAreAnnouncedAndCountedBeforeAnyFetch() throws Exception {
+        String name = source("grown", false, "'retention.ms': " + 10 * HOUR_MS);
+        configure(name, "'share.ordering': 'none'");
+        write(name, 1, "{'value': 'v'}");
+        reject(name, name, 1);
+        try (Admin admin = node.admin()) {
+            admin.createPartitions(Map.of(name, NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+            write(
+                    name,
+                    20,
+                    "{'partition': 1, 'value': 'v', 'timestamp': " + (System.currentTimeMillis() - 9 * HOUR_MS) + "}");
+            awaitStatus(name, "Unfinished records reach retention.ms");
+
+            admin.deleteRecords(Map.of(new TopicPartition(name, 1), RecordsToDelete.beforeOffset(19)))
+                    .all()
+                    .get();
+        }
+
+        awaitStatus(name, "removed 19 of");
+        reject(name, name, 1);
+        awaitStatus(name, "removed 19 of");
     }
 
     @Test

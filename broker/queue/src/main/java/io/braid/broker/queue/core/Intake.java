@@ -1,6 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
 import io.braid.controller.MetadataVersion;
@@ -13,6 +14,9 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 @SuppressWarnings("EnumOrdinal") // the ordinals are part of the format
 final class Intake {
     private static final long UNKNOWN = -1;
+
+    /** The expiry mark of a queue that has just started, which has not lost the records that expired earlier. */
+    private static final long UNSEEN = Long.MAX_VALUE;
     /** Forward scans start small and double, so that a group with very many partitions reads little ahead in each. */
     private static final int FIRST_SCAN_ITEMS = 64;
 
@@ -56,6 +60,9 @@ final class Intake {
     /** Whether a reset has just set the cursor, possibly below the log start. */
     private boolean requested;
 
+    /** A view's expiry mark when the queue last saw it. It matters, and is stored, only while it is above the cursor. */
+    private long expiredTo;
+
     private long passed;
     private boolean scanning;
     private int scanItems = FIRST_SCAN_ITEMS;
@@ -73,9 +80,20 @@ final class Intake {
         ordering = QueueOrdering.values()[(int) row.field(1)];
         delays = row.field(2) != 0;
         laneOrdering = row.width() > 3 ? QueueOrdering.values()[(int) row.field(3)] : ordering;
+        expiredTo = row.width() > 4 ? row.field(4) : 0;
     }
 
     Row toRow() {
+        if (expiredTo > cursor) {
+            return new Row(
+                    Row.Table.POSITION,
+                    0,
+                    cursor,
+                    ordering.ordinal(),
+                    delays ? 1 : 0,
+                    laneOrdering.ordinal(),
+                    expiredTo);
+        }
         return laneOrdering == ordering
                 ? new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0)
                 : new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0, laneOrdering.ordinal());
@@ -83,6 +101,7 @@ final class Intake {
 
     void startAt(long offset) {
         requested = true;
+        expiredTo = queue.isView() ? UNSEEN : 0;
         cursor = offset;
     }
 
@@ -147,6 +166,26 @@ final class Intake {
             dropAhead();
         }
         requested = false;
+    }
+
+    /** Returns whether retention has deleted a record of a view that the cursor has not passed, since the last call. */
+    boolean onExpiryMark(long mark) {
+        boolean overtaken = mark > Math.max(cursor, expiredTo);
+        if (overtaken || expiredTo == UNSEEN) {
+            expiredTo = mark;
+            queue.requireWrite();
+        }
+        return overtaken;
+    }
+
+    /** Returns why the due records of a view do not take turns by tenant, or "". */
+    String unfairness(Unfinished unfinished) {
+        return queue.isView()
+                        && unfinished.spans.nextDueMs() < queue.nowMs() - READ_AHEAD_MS
+                        && unfinished.tenants.readyRecords() >= MAX_READY_RECORDS
+                        && !queue.memory().mayReadAhead()
+                ? "Too many delayed records are overdue to let tenants take turns, so one tenant's records can delay those of others. Add workers, or give the broker a larger heap."
+                : "";
     }
 
     /** Frees the scanned items that the cursor has not passed. */
@@ -319,8 +358,11 @@ final class Intake {
     }
 
     private void findStart() {
-        await(queue.io().findOffset(queue.startTimestampMs()), offset -> {
-            cursor = offset;
+        boolean added = queue.isAdded();
+        long timestampMs = added ? QueueSettings.EARLIEST : queue.settings().startTimestampMs(queue.nowMs());
+        await(queue.io().findOffset(timestampMs), offset -> {
+            cursor = added ? 0 : offset; // the records that an added partition no longer has are lost
+            expiredTo = queue.isView() && !added && timestampMs != QueueSettings.LATEST ? UNSEEN : 0;
             queue.requireWrite(); // another leader could find a later offset
         });
     }
@@ -332,6 +374,9 @@ final class Intake {
                 queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;
         await(queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering))), found -> {
             onLogStart(found.logStartOffset());
+            if (onExpiryMark(found.expiredTo())) {
+                queue.losses().addUncounted();
+            }
             ahead = found;
             nextItem = 0;
             unread |= found.hasMore();

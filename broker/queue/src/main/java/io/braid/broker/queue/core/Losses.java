@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * Prepares a queue's {@link RetentionCheck}s, and reports the unfinished records that are deleted or about to be. Owned by the shard thread.
  *
  * <p>The log start offset reveals most deletions. In views and compacted topics, a check also looks up a bounded number
- * of ranges in rotation. A trail or span counts its lost records when a rescan finds fewer than it stored.
+ * of ranges in rotation. A trail or span counts its lost records when a rescan finds fewer than it stored. A view's expiry mark
+ * reveals that retention has deleted unread records, but not how many.
  */
 final class Losses {
     /** Includes the warning. */
@@ -29,6 +30,12 @@ final class Losses {
 
     /** The lost records since the last hour without any. */
     private long records;
+
+    /** The losses among {@link #records} whose size is unknown, each of which counts as one record. */
+    private long uncounted;
+
+    /** Whether the next check may find the size of the last such loss. */
+    private boolean awaitsCount;
 
     private long reportUntilMs;
     private boolean unlogged;
@@ -87,7 +94,10 @@ final class Losses {
     void onChecked(RetentionCheck check, RetentionCheck.Result result) {
         if (check.unread().equals(unread)) { // otherwise a concurrent check has counted the same records
             unread = result.unread();
-            add(result.lostUnread());
+            int counted = awaitsCount && result.lostUnread() > 0 ? 1 : 0;
+            awaitsCount = false;
+            uncounted -= counted;
+            add(result.lostUnread() - counted);
         }
         unlogged |= warning.isEmpty() && !result.warning().isEmpty();
         warning = result.warning();
@@ -98,10 +108,17 @@ final class Losses {
     void add(long lost) {
         if (lost > 0) {
             queue.count(QueueEvents.Kind.LOST, lost);
+            uncounted = isRecent() ? uncounted : 0;
             records = lost + (isRecent() ? records : 0);
             reportUntilMs = queue.nowMs() + REPORT_MS;
             unlogged = true;
         }
+    }
+
+    void addUncounted() {
+        add(1);
+        uncounted++;
+        awaitsCount = true;
     }
 
     private boolean isRecent() {
@@ -109,11 +126,7 @@ final class Losses {
     }
 
     String problem() {
-        return isRecent()
-                ? ("Retention, compaction or a deletion removed " + records
-                                + " of the queue's unfinished records. Raise the retention or add workers. " + warning)
-                        .strip()
-                : warning;
+        return isRecent() ? (RetentionCheck.describeLoss(records, uncounted > 0) + " " + warning).strip() : warning;
     }
 
     boolean isEmpty() {

@@ -10,8 +10,9 @@ import java.util.List;
  *
  * @param status omits the records from the cursor on, the oldest timestamp, and the text of the stuck keys
  * @param oldestOffset the lowest offset that may be unfinished and not delayed
+ * @param loaded whether the partition has a queue in memory, which reports its own losses
  */
-public record QueueSummary(QueueStatus status, long cursor, long oldestOffset) {
+public record QueueSummary(QueueStatus status, long cursor, long oldestOffset, boolean loaded) {
     private static final int MAX_STUCK_KEYS = 10;
 
     static QueueSummary of(QueueId id, long cursor, Unfinished unfinished, String problem) {
@@ -68,6 +69,7 @@ public record QueueSummary(QueueStatus status, long cursor, long oldestOffset) {
                         worst,
                         problem),
                 cursor,
-                oldest);
+                oldest,
+                true);
     }
 }

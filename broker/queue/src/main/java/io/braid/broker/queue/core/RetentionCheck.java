@@ -34,6 +34,16 @@ public record RetentionCheck(
                 ranges.isEmpty() ? oldestOffset : ranges.get(0).firstOffset());
     }
 
+    /** Creates a check for a partition that has only a cursor. */
+    public static RetentionCheck ofCursor(QueueId id, long cursor) {
+        return new RetentionCheck(id, id, cursor, 0, cursor, Optional.empty(), List.of(), Optional.empty());
+    }
+
+    public static String describeLoss(long records, boolean atLeast) {
+        return "Retention, compaction or a deletion removed " + (atLeast ? "at least " : "") + records
+                + " of the queue's unfinished records. Raise the retention or add workers.";
+    }
+
     /** The due time of a record at or shortly before an offset. */
     public record Delay(long offset, long dueMs) {}
 
@@ -47,8 +57,10 @@ public record RetentionCheck(
     /**
      * The findings of a check.
      *
+     * @param expiredTo the offset after the last record of a view that retention has deleted, or 0
      * @param lostUnread the deleted records of a view that the cursor had not passed
      * @param warning a message about records that retention will soon delete, or ""
      */
-    public record Result(DeletedOffsets deleted, long lostUnread, Optional<Unread> unread, String warning) {}
+    public record Result(
+            DeletedOffsets deleted, long expiredTo, long lostUnread, Optional<Unread> unread, String warning) {}
 }

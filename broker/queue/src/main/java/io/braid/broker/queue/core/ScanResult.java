@@ -25,6 +25,7 @@ public final class ScanResult {
     private int size;
     private long endOffset;
     private long logStartOffset;
+    private long expiredTo;
     private boolean more;
     private String problem = "";
 
@@ -48,6 +49,15 @@ public final class ScanResult {
     /** Appends the next record to the last item. */
     public void extendLast() {
         items[(size - 1) * WIDTH + COUNT_AND_BYTES] += 1L << Integer.SIZE;
+    }
+
+    /** Sets the offset after the last record of a view that retention has deleted. */
+    public void expiredTo(long offset) {
+        expiredTo = offset;
+    }
+
+    long expiredTo() {
+        return expiredTo;
     }
 
     /** Describes an invalid delay header. */

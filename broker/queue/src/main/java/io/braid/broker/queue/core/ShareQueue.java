@@ -231,7 +231,11 @@ final class ShareQueue implements QueueTable.Entry {
 
     void onChecked(RetentionCheck check, RetentionCheck.Result result, boolean redrive) {
         DeletedOffsets deleted = result.deleted();
-        if (result.lostUnread() > 0) {
+        boolean overtaken = intake.onExpiryMark(result.expiredTo());
+        if (overtaken) {
+            losses().addUncounted();
+        }
+        if (overtaken || result.lostUnread() > 0) {
             intake.dropAhead();
         }
         intake.onLogStart(deleted.logStartOffset());
@@ -252,7 +256,7 @@ final class ShareQueue implements QueueTable.Entry {
         }
     }
 
-    private Losses losses() {
+    Losses losses() {
         if (losses == null) {
             losses = new Losses(this);
         }
@@ -264,6 +268,7 @@ final class ShareQueue implements QueueTable.Entry {
         String problem = Stream.of(
                         intake.failure(),
                         intake.obstacle(),
+                        intake.unfairness(records),
                         losses == null ? "" : losses.problem(),
                         records.tenants.problem(),
                         records.deadLetters.problem(),
@@ -432,13 +437,12 @@ final class ShareQueue implements QueueTable.Entry {
         });
     }
 
-    /** Returns the argument for {@link QueueIo#findOffset}. */
-    long startTimestampMs() {
+    /** Returns whether the partition was created after the group subscribed. */
+    boolean isAdded() {
         int partition = core.moves().clientId(id).partition();
-        boolean added = image().topic(id.topicId())
+        return image().topic(id.topicId())
                 .filter(topic -> partition >= QueueSubscriptions.firstAdded(image(), id.group(), topic))
                 .isPresent();
-        return added ? QueueSettings.EARLIEST : settings.startTimestampMs(nowMs());
     }
 
     void onForwardScan() {

@@ -131,6 +131,7 @@ public final class UnloadedQueues {
 
         PartitionBits unread = new PartitionBits();
         long restBacklog = 0;
+        long restLost = 0;
         int last = -1;
         for (int i = 0; i < survey.size(); i++) {
             int partition = survey.partition(i);
@@ -143,18 +144,19 @@ public final class UnloadedQueues {
                 listing.unread().add(summary(topic, partition, cursor, problems.apply(partition)));
             } else {
                 restBacklog += survey.endOffset(i) - Math.max(cursor, survey.startOffset(i));
+                restLost += Math.max(0, survey.startOffset(i) - cursor);
                 last = partition;
             }
         }
         if (last >= 0) {
             listing.complete()
-                    .add(
-                            status(
-                                    topic,
-                                    last,
-                                    cursors.applyAsLong(last),
-                                    restBacklog,
-                                    "Too many partitions have a backlog to list them all, so this entry includes the others of its shard."));
+                    .add(status(
+                            topic,
+                            last,
+                            cursors.applyAsLong(last),
+                            restBacklog,
+                            "Too many partitions have a backlog to list them all, so this entry includes the others of its shard."
+                                    + (restLost == 0 ? "" : " " + RetentionCheck.describeLoss(restLost, false))));
         }
         return unread;
     }
@@ -168,7 +170,7 @@ public final class UnloadedQueues {
     }
 
     private QueueSummary summary(TopicImage topic, int partition, long cursor, String problem) {
-        return new QueueSummary(status(topic, partition, cursor, 0, problem), cursor, cursor);
+        return new QueueSummary(status(topic, partition, cursor, 0, problem), cursor, cursor, false);
     }
 
     private QueueStatus status(TopicImage topic, int partition, long cursor, long backlog, String problem) {

@@ -88,6 +88,9 @@ public final class LogScanner {
             next = stoppedAt >= 0 ? stoppedAt : reached;
             reads = stoppedAt < 0 && scan.kind() == Scan.Kind.DELAYED;
         }
+        if (scan.kind() == Scan.Kind.FORWARD) {
+            result.expiredTo(log.expiredTo());
+        }
         return result.finish(next, log.snapshot.logStartOffset(), next < endOffset && !held);
     }
 

@@ -71,6 +71,11 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
         return ScanResult.NONE;
     }
 
+    /** Returns the offset after the last record that retention has deleted, or 0 unless this is a view. */
+    long expiredTo() throws IOException {
+        return 0;
+    }
+
     /** Returns the approximate number of records from an offset on. */
     abstract long countFrom(long offset) throws IOException;
 

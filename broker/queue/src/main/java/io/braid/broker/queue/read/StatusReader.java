@@ -3,12 +3,15 @@ package io.braid.broker.queue.read;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.queue.core.QueueSummary;
+import io.braid.broker.queue.core.RetentionCheck;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueStatus;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Completes a queue's status with the facts that only its log has. Stateless; blocks. */
@@ -19,13 +22,27 @@ public final class StatusReader {
 
     private StatusReader() {}
 
-    /** Returns the status. Reads the oldest timestamp and the stuck keys only with {@code details}. */
-    public static QueueStatus read(QueueLog log, QueueSummary summary, boolean details) throws IOException {
+    /** Returns the status. Reads the oldest timestamp, the stuck keys and the warning of an unloaded partition only with {@code details}. */
+    public static QueueStatus read(
+            QueueLog log, QueueSummary summary, boolean details, Function<Uuid, Retention> retentions, long nowMs)
+            throws IOException {
         QueueStatus known = summary.status();
         long backlog = known.backlog() + log.countFrom(summary.cursor());
         if (!log.topic.isView()) {
             backlog =
                     Math.min(backlog, log.countFrom(0)); // the queue notices a deleted record only when it delivers it
+        }
+        String problem = known.problem();
+        if (!summary.loaded()) {
+            problem = (problem + " " + loss(log, summary.cursor())).strip();
+            if (details && backlog > 0) {
+                RetentionCheck check = RetentionCheck.ofCursor(known.id(), summary.cursor());
+                problem = (problem + " "
+                                + new RetentionReader(log, check, retentions)
+                                        .run(nowMs)
+                                        .warning())
+                        .strip();
+            }
         }
         return new QueueStatus(
                 known.id(),
@@ -39,7 +56,16 @@ public final class StatusReader {
                 known.pendingDeadLetters(),
                 known.deadLetters(),
                 details ? named(log, known.stuck()) : List.of(),
-                known.problem());
+                problem);
+    }
+
+    /** Describes the deleted records from a cursor on, or returns "". */
+    private static String loss(QueueLog log, long cursor) throws IOException {
+        if (log.topic.isView()) {
+            return log.expiredTo() > cursor ? RetentionCheck.describeLoss(1, true) : "";
+        }
+        long lost = log.snapshot.logStartOffset() - cursor;
+        return lost > 0 ? RetentionCheck.describeLoss(lost, false) : "";
     }
 
     private static long firstTimestamp(QueueLog log, long fromOffset) throws IOException {

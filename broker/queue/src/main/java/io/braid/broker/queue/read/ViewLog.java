@@ -32,6 +32,11 @@ final class ViewLog extends QueueLog {
     }
 
     @Override
+    long expiredTo() throws IOException {
+        return log.expiredEndOffset();
+    }
+
+    @Override
     long countFrom(long offset) throws IOException {
         return log.count(offset, snapshot.highWatermark());
     }

@@ -154,6 +154,55 @@ class JobFateTest {
         assertThat(worker.drain()).containsExactly(98L, 99L);
     }
 
+    @Test
+    void aViewReportsThatOneTenantsDueJobsDelayTheOthers() {
+        QueueFixture view = new QueueFixture(true, 16 << 20);
+        QueueFixture.Worker slow = view.new Worker("a");
+        view.produce(40_001, i -> new Job(0, i < 40_000 ? 1 : 2, view.nowMs + 600_000 + i));
+        assertThat(slow.drain()).isEmpty();
+        view.advance(700_000);
+        assertThat(view.status().problem()).isEmpty();
+
+        List<Long> first = slow.fetch(10);
+        assertThat(first).doesNotContain(40_000L);
+        assertThat(view.status().problem()).contains("tenants take turns");
+
+        slow.acknowledge(ACCEPT, first);
+        assertThat(slow.drain()).contains(40_000L);
+        assertThat(view.status().problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aViewReportsOnlyTheExpiryOfUnreadJobsAfterItsStartAndOnlyOnce(boolean fetchesFirst) {
+        QueueFixture view = new QueueFixture(true, 1 << 28);
+        QueueFixture.Worker late = view.new Worker("a");
+        view.produce(30);
+        view.expiredTo = 10;
+        view.run(core -> core.reset(view.id, 0));
+        view.failOver();
+        view.deleteBelow(10);
+        assertThat(view.lost).isZero();
+        assertThat(view.stateLog.get(view.stateLog.size() - 1).rows().get(0))
+                .hasToString("POSITION 0 [0, 0, 0, 0, 10]");
+
+        view.failOver();
+        view.logStart = 20;
+        view.expiredTo = 20;
+        if (fetchesFirst) {
+            assertThat(late.fetch(1)).containsExactly(20L);
+        }
+        view.deleteBelow(20);
+        assertThat(view.status().problem()).contains("removed at least 1 of");
+
+        view.failOver();
+        assertThat(late.drain()).hasSize(10);
+        view.expiredTo = 30;
+        view.failOver();
+        view.deleteBelow(30);
+        assertThat(view.lost).isOne();
+    }
+
     private void upgrade() {
         queue.image = queue.image.apply(2, List.of(new MetadataRecord.MetadataVersionRaised(MetadataVersion.LATEST)));
     }

@@ -140,6 +140,7 @@ final class QueueFixture implements QueueIo {
     QueueSettings.Backoff backoff = QueueSettings.Backoff.NONE;
     boolean deadLetterTopic;
     long logStart;
+    long expiredTo;
     long lost;
     int maxLetters = Integer.MAX_VALUE;
     /** The response to a batch of dead letters. The batch is stored even if this is a timeout. */
@@ -300,8 +301,8 @@ final class QueueFixture implements QueueIo {
     /** Deletes the records below an offset, and lets the queue find out. */
     void deleteBelow(long offset) {
         logStart = offset;
-        RetentionCheck.Result result =
-                new RetentionCheck.Result(new DeletedOffsets(offset, new TreeMap<>()), 0, Optional.empty(), "");
+        RetentionCheck.Result result = new RetentionCheck.Result(
+                new DeletedOffsets(offset, new TreeMap<>()), expiredTo, 0, Optional.empty(), "");
         run(c -> c.retentionChecks(c.mayLoseRecords(), 0, false).forEach(check -> c.onChecked(check, result, false)));
         completeIo();
     }
@@ -364,6 +365,7 @@ final class QueueFixture implements QueueIo {
                     found.add(offset, 1, 100, lane, job.tenant(), job.dueMs());
                 }
             }
+            found.expiredTo(expiredTo);
             return found.finish(offset, logStart, offset < end);
         });
     }
