@@ -52,6 +52,15 @@ public final class ShardView {
         return cluster.image();
     }
 
+    /** Returns the shards that have left a running broker, but whose logs it has not deleted yet. */
+    public List<Integer> removedReplicas(int broker) {
+        return image().shards().stream()
+                .filter(shard -> !shard.replicas().contains(broker)
+                        && of(now, broker, shard.id()).isPresent())
+                .map(ShardImage::id)
+                .toList();
+    }
+
     /** Returns the brokers that are not fenced, but did not respond. */
     public List<Integer> silentBrokers() {
         return image().brokers().stream()

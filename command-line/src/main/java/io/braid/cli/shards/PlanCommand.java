@@ -21,6 +21,10 @@ abstract class PlanCommand extends OperatorCommand {
     @Option(names = "--wait", description = "Wait until the moves complete, and print their progress.")
     private boolean wait;
 
+    boolean waits() {
+        return wait && !dryRun;
+    }
+
     boolean dryRun() {
         return dryRun;
     }

@@ -6,6 +6,7 @@ import io.braid.cli.operator.ShardView;
 import io.braid.controller.Command.CordonBroker;
 import io.braid.controller.balance.Balancer;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -14,6 +15,9 @@ import picocli.CommandLine.Parameters;
         description = "Cordon a broker and move all replicas off it, whether or not it is running. You can then"
                 + " remove the broker.")
 final class ShardsDrainCommand extends PlanCommand {
+    private static final long POLL_MS = 500;
+    private static final int POLLS_PER_NOTE = 20;
+
     @Parameters(paramLabel = "BROKER", description = "The broker id.")
     private int broker;
 
@@ -27,5 +31,25 @@ final class ShardsDrainCommand extends PlanCommand {
             throw CliException.failed("broker " + broker + " is not registered");
         }
         execute(client, view, Balancer.drain(view.image(), view.loads(), broker));
+        if (waits()) {
+            awaitDeletedLogs(client);
+        }
+    }
+
+    /** The broker may hold the last copy of archived records until it has verified the object store. */
+    private void awaitDeletedLogs(OperatorClient client) throws IOException, InterruptedException {
+        for (int polls = 1; ; polls++) {
+            List<Integer> left = ShardView.take(client, 0).removedReplicas(broker);
+            if (left.isEmpty()) {
+                return;
+            }
+            if (polls % POLLS_PER_NOTE == 0) {
+                console.err()
+                        .println("broker " + broker + " is verifying the archives of " + left.size()
+                                + " shards before it deletes their logs; braid storage status shows any problems");
+                console.err().flush();
+            }
+            Thread.sleep(POLL_MS);
+        }
     }
 }

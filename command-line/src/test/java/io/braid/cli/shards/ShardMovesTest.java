@@ -3,6 +3,7 @@ package io.braid.cli.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.ReplicaContents;
 import io.braid.broker.node.ScatteredKey;
@@ -77,7 +78,17 @@ class ShardMovesTest {
 
     @Test
     void brokerIsDrainedUnderWritesAndRemoved() throws Exception {
-        cluster = TestCluster.inThisJvm(data, 3, "shards.per.pool", "2", "default.replication.factor", "2");
+        cluster = TestCluster.inThisJvm(
+                data,
+                3,
+                "remote.storage.url",
+                Files.createDirectory(data.resolve("store")).toUri().toString(),
+                "backup.interval.ms",
+                "-1",
+                "shards.per.pool",
+                "2",
+                "default.replication.factor",
+                "2");
         try (var closing = cluster) {
             cluster.createTopic(TOPIC, PARTITIONS, Map.of("min.insync.replicas", "2"));
             cluster.awaitInSync(TOPIC, 2);
@@ -86,7 +97,11 @@ class ShardMovesTest {
                 records.start();
                 records.awaitAcks(500);
                 assertThat(done("shards", "drain", "3", "--dry-run")).contains("dry-run=true");
-                done("shards", "drain", "3");
+                done("storage", "upload");
+                done("shards", "drain", "3", "--wait");
+                assertThat(List.of(0, 1)).as("the logs are closed").noneMatch(shard -> NodeInternals.inspect(
+                                cluster.node(3).node(), shard, log -> true)
+                        .isPresent());
                 cluster.await(
                         TOPIC, p -> p.isr().size() == 2 && ids(p.replicas()).equals(Set.of(1, 2)));
                 records.awaitAcks(records.acks() + 500);

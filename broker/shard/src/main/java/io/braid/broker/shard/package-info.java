@@ -17,7 +17,7 @@
  *
  * <p>Limitations: A shard thread occasionally reads partition state from disk itself, such as for a partition with
  * aborted transactions. A new leader checks 2,000 topics per second in each shard for deletions that its predecessor
- * missed. Their data stays on disk until then. The aborted transactions of archived records use memory while their
- * partition is cached.
+ * missed. Their data stays on disk until then. A partition's aborted transactions are loaded as a whole, including
+ * those of archived records. They count toward the state budget while the partition is cached.
  */
 package io.braid.broker.shard;
