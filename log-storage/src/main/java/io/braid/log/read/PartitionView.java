@@ -492,7 +492,15 @@ public final class PartitionView implements ReadableRecords {
             lastSealed--;
         }
         boolean inMemory = lastSealed < 0 || all.get(lastSealed).endLsn() <= lsn;
-        return searchLsn(lsn, Math.max(logStartOffset, inMemory ? Math.min(oldestInMemory, nextOffset) : 0));
+        // The batches of a sorted segment may all report its first LSN, and reading too many is better than skipping
+        // some.
+        long fromLsn = lsn;
+        for (int i = 0; !inMemory && i <= lastSealed; i++) {
+            if (all.get(i).isSorted() && all.get(i).endLsn() > lsn) {
+                fromLsn = Math.min(fromLsn, all.get(i).firstLsn());
+            }
+        }
+        return searchLsn(fromLsn, Math.max(logStartOffset, inMemory ? Math.min(oldestInMemory, nextOffset) : 0));
     }
 
     private long searchLsn(long lsn, long fromOffset) throws IOException {
