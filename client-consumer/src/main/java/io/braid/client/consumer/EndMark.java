@@ -1,5 +1,6 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.scan.ScanApis;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -40,6 +41,7 @@ final class EndMark implements BooleanSupplier {
                 for (ScanCursor cursor : scan.cursors.values()) {
                     passed &= scan.stage == Scan.Stage.ABANDONED
                             || cursor.abandoned
+                            || cursor.leaderEpoch == ScanApis.UNUSED_SHARD_EPOCH
                             || (cursor.respondedSerial > serial
                                     && cursor.position.offset()
                                             >= shardEnds.merge(cursor.shard, cursor.endOffset, Math::min));

@@ -10,11 +10,15 @@ import io.braid.image.ViewImage;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.PatternRoute;
+import io.braid.protocol.scan.ScanApis;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,8 +27,12 @@ import java.util.stream.Stream;
 final class PatternRoutes {
     private static final int MAX_PATTERNS = 128;
 
-    /** A pattern and the digest of its route at a metadata version. */
-    record Known(ScanPattern pattern, long version, long digest) {}
+    /**
+     * A pattern and the digest of its route at a metadata version.
+     *
+     * @param unused the offline shards without a matching topic; a later topic has no records there until the route changes
+     */
+    record Known(ScanPattern pattern, long version, long digest, Set<Integer> unused) {}
 
     private final Map<String, Known> recent = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -63,8 +71,14 @@ final class PatternRoutes {
                         || (isUnchanged(known.version()) && isUnchanged(image.version())))) {
             return Optional.of(known);
         }
-        Optional<Known> found = (known == null ? ScanPattern.of(regex) : Optional.of(known.pattern()))
-                .map(pattern -> new Known(pattern, image.version(), digest(pattern, image)));
+        Optional<Known> found = (known == null ? ScanPattern.of(regex) : Optional.of(known.pattern())).map(pattern -> {
+            long digest = digest(pattern, image);
+            return new Known(
+                    pattern,
+                    image.version(),
+                    digest,
+                    known != null && known.digest() == digest ? known.unused() : unusedShards(pattern, image));
+        });
         found.ifPresent(now -> recent.put(regex, now));
         if (recent.size() > MAX_PATTERNS) {
             recent.remove(recent.keySet().iterator().next());
@@ -85,18 +99,48 @@ final class PatternRoutes {
         return sum[0];
     }
 
+    /** Visits the pattern's topics only while an offline shard holds topics of which none has matched yet. */
+    private static Set<Integer> unusedShards(ScanPattern pattern, ClusterImage image) {
+        Set<Integer> unused = new HashSet<>();
+        image.shards().stream()
+                .filter(shard -> shard.leader() == ShardImage.NO_LEADER)
+                .forEach(shard -> unused.add(shard.id()));
+        Set<Integer> undecided = new HashSet<>();
+        if (!unused.isEmpty()) {
+            image.forEachTopicShape(
+                    shape -> undecided.addAll(shape.storesUserRecords() ? shape.shardIds() : List.of()));
+            undecided.retainAll(unused);
+        }
+        List<TopicImage> topics = undecided.isEmpty() ? List.of() : image.topicsWithPrefix(pattern.prefix());
+        for (Iterator<TopicImage> each = topics.iterator(); !undecided.isEmpty() && each.hasNext(); ) {
+            TopicImage topic = each.next();
+            for (int shard : topic.shardIds()) {
+                if (undecided.contains(shard) && pattern.matches(topic.name())) {
+                    undecided.remove(shard);
+                    unused.remove(shard);
+                }
+            }
+        }
+        return unused;
+    }
+
     /** Fails like {@link ResponseMemory#charge(long)}. */
-    static PatternRoute route(ScanPattern pattern, ClusterImage image, ResponseMemory memory) {
+    static PatternRoute route(Known known, ClusterImage image, ResponseMemory memory) {
         memory.charge(4L * Long.BYTES * image.shards().size());
         List<NamedPartition> fetched = new ArrayList<>();
-        forEachFetched(pattern, image, (topic, partition) -> {
+        forEachFetched(known.pattern(), image, (topic, partition) -> {
             NamedPartition named = new NamedPartition(topic.name(), topic.id(), partition);
             memory.charge(named.bytes());
             fetched.add(named);
         });
         return new PatternRoute(
                 image.shards().stream()
-                        .map(shard -> new PatternRoute.Leader(shard.id(), shard.leader(), shard.leaderEpoch()))
+                        .map(shard -> new PatternRoute.Leader(
+                                shard.id(),
+                                shard.leader(),
+                                known.unused().contains(shard.id())
+                                        ? ScanApis.UNUSED_SHARD_EPOCH
+                                        : shard.leaderEpoch()))
                         .toList(),
                 new Matches(image.version(), fetched));
     }

@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 
 /** Selects the batches in some slots of a pattern, according to one image. Used by one thread at a time. */
 final class PatternSelector implements LogOrderReader.Topics {
+    private final PatternRoutes.Known known;
     private final ScanPattern pattern;
     private final RangeSet slots;
     private final ClusterImage image;
@@ -21,8 +22,9 @@ final class PatternSelector implements LogOrderReader.Topics {
     /** The result of the last lookup, or null. */
     private TopicImage topic;
 
-    PatternSelector(ScanPattern pattern, RangeSet slots, ClusterImage image) {
-        this.pattern = pattern;
+    PatternSelector(PatternRoutes.Known known, RangeSet slots, ClusterImage image) {
+        this.known = known;
+        this.pattern = known.pattern();
         this.slots = slots;
         this.image = image;
     }
@@ -91,6 +93,6 @@ final class PatternSelector implements LogOrderReader.Topics {
     }
 
     PatternRoute route(ResponseMemory memory) {
-        return PatternRoutes.route(pattern, image, memory);
+        return PatternRoutes.route(known, image, memory);
     }
 }

@@ -71,7 +71,7 @@ final class SelectionScan {
     private Errors checkPattern(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
         Optional<PatternRoutes.Known> known = connection.patterns().get(request.pattern(), image);
         if (known.isPresent()) {
-            pattern = new PatternSelector(known.get().pattern(), request.partitions(), image);
+            pattern = new PatternSelector(known.get(), request.partitions(), image);
             movedDigest = image.version() > request.routeVersion() ? known.get().digest() : request.movedDigest();
         }
         Errors result = service.check(caller, known.map(PatternRoutes.Known::pattern));
