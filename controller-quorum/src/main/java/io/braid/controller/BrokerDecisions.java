@@ -41,8 +41,8 @@ final class BrokerDecisions {
                 true);
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.BrokerRegistered(now));
-        before.ifPresent(
-                old -> records.addAll(ShardDecisions.onNewIncarnation(image, old.id(), keptItsLog(command, old))));
+        before.ifPresent(old -> records.addAll(ShardDecisions.onNewIncarnation(
+                image, old.id(), keptItsLog(command, old), hasSameDisks(command, old))));
         return new Decision(records, CommandResult.done(index));
     }
 
@@ -51,10 +51,14 @@ final class BrokerDecisions {
      * log against the end that its previous process recorded, and withdraws a replica that has lost entries.
      */
     private static boolean keptItsLog(Command.RegisterBroker now, BrokerImage old) {
-        boolean sameDisks = now.directoryIds().containsAll(old.directoryIds());
+
         boolean clean = now.cleanShutdownEpoch() == old.epoch();
         boolean verifiesLogs = !now.bootId().isEmpty() && now.bootId().equals(old.bootId());
-        return sameDisks && (clean || verifiesLogs || RestoredMetadata.awaitsFirstStart(old));
+        return hasSameDisks(now, old) && (clean || verifiesLogs || RestoredMetadata.awaitsFirstStart(old));
+    }
+
+    private static boolean hasSameDisks(Command.RegisterBroker now, BrokerImage old) {
+        return now.directoryIds().containsAll(old.directoryIds());
     }
 
     static Decision unfence(Command.UnfenceBroker command, ClusterImage image) {

@@ -164,6 +164,9 @@ public final class MetadataVersion {
     /** From this level on, brokers can encrypt the credentials of mirror links. */
     public static final short ENCRYPTED_LINKS = 16;
 
+    /** From this level on, logs record their deleted segments, and a shard whose only log is in a missing directory stays offline. */
+    public static final short MISSING_LOGS = 16;
+
     /** The latest level that this release supports. */
     public static final short LATEST = STAGED_RESTORES;
 

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param shardVersion the version of the shard that the replica has applied
  * @param epochs the latest leader epochs in the log, newest first
- * @param hasGap whether entries are missing before the end of the log
+ * @param hasGap whether entries are missing before the end of the log; without epochs, the entire log is missing
  */
 public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap) {
     /** The maximum number of epochs that a replica reports. */
@@ -23,6 +23,15 @@ public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<
     /** Returns the last epoch, which is -1 in an empty log. */
     public Epoch end() {
         return epochs.isEmpty() ? new Epoch(-1, 0) : epochs.get(0);
+    }
+
+    public ReplicaLog asMissing() {
+        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, List.of(), true);
+    }
+
+    /** Returns whether the replica's log is in a directory that its broker no longer has. */
+    public boolean isMissing() {
+        return hasGap && epochs.isEmpty();
     }
 
     /** Returns whether the other log is known to be a prefix of this log. */
@@ -46,6 +55,6 @@ public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<
     @Override
     public String toString() {
         return "broker " + brokerId + " epoch " + end().leaderEpoch() + " end " + end().endLsn()
-                + (hasGap ? " with a gap" : "");
+                + (isMissing() ? " without its directory" : hasGap ? " with a gap" : "");
     }
 }

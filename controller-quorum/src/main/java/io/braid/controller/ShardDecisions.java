@@ -54,17 +54,19 @@ final class ShardDecisions {
 
     /**
      * Handles a new incarnation of a broker. The broker stays in an ISR if it has kept its log, or if no other broker
-     * ever had a copy; otherwise it must catch up first. If it was the last ISR member, it is recorded as the last
+     * ever had a copy and it has all its directories; otherwise it must catch up first. If it was the last ISR member, it is recorded as the last
      * known leader.
      */
-    static List<MetadataRecord> onNewIncarnation(ClusterImage image, Integer brokerId, boolean keptItsLog) {
+    static List<MetadataRecord> onNewIncarnation(
+            ClusterImage image, Integer brokerId, boolean keptItsLog, boolean sameDisks) {
+        boolean soleStays = sameDisks || image.metadataVersion() < MetadataVersion.MISSING_LOGS;
         Elections elections = Elections.of(image).without(brokerId);
         List<MetadataRecord> records = new ArrayList<>();
         for (ShardImage shard : image.shards()) {
             if (concerns(shard, brokerId)) {
                 boolean sole = shard.settledReplicas().equals(List.of(brokerId))
                         && shard.isr().equals(List.of(brokerId));
-                boolean stays = keptItsLog || sole;
+                boolean stays = keptItsLog || (sole && soleStays);
                 List<Integer> isr = stays ? shard.isr() : without(shard.isr(), brokerId);
                 boolean last = isr.isEmpty() && !shard.isr().isEmpty();
                 ShardImage from = last ? shard.withLastKnown(brokerId) : shard;

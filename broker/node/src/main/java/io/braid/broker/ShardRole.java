@@ -130,6 +130,9 @@ final class ShardRole implements Component {
         if (image.metadataVersion() >= MetadataVersion.STATE_ON_DISK) {
             formats.allowNewest();
         }
+        if (image.metadataVersion() >= MetadataVersion.MISSING_LOGS) {
+            formats.allowDeletedRanges();
+        }
     }
 
     @Override

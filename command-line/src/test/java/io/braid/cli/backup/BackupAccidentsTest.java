@@ -72,6 +72,7 @@ class BackupAccidentsTest {
 
         try (TestNode node = start(
                 "empty", "metadata.log.dir", quorum, "backup.interval.ms", intervalMs, "backup.retention.ms", "300")) {
+            braid(node, "shards elect --all --unclean");
             archive(node, "new");
             assertThat(WAIT.until(() -> health(node), run -> run.out().contains("has lost records"))
                             .code())

@@ -272,6 +272,7 @@ class StoreAccidentsTest {
         String point = newestPoint();
         Utils.delete(dir.resolve("original/data").toFile());
         node = start("original");
+        braid(node, "shards elect --all --unclean");
         assertFails(node, "storage status", "braid storage discard");
         assertFails(node, "health --json", "BraidArchiveDamaged");
         braid(node, "storage discard --yes");

@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.log.copy.SnapshotInstall;
@@ -36,6 +37,7 @@ final class AssignedShards {
     private final OpenShards shards;
     private final FollowNotifier following;
     private final OfflineShards offline;
+    private final HeldShards held;
     private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
     /** The leader epoch in which each shard accepts writes; absent if it does not. */
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
@@ -67,6 +69,7 @@ final class AssignedShards {
         this.shards = shards;
         this.following = following;
         this.offline = offline;
+        this.held = new HeldShards(brokerId, directories);
     }
 
     /** Returns the shard's assignment, or empty if this broker is neither its leader nor a replica. Any thread. */
@@ -109,6 +112,18 @@ final class AssignedShards {
                 .distinct()
                 .toList()
                 .forEach(id -> remove(image, id));
+        held.apply(image);
+    }
+
+    /** Returns whether this broker was a shard's last ISR member with a directory that it no longer has. Any thread. */
+    boolean lacksDirectoryOf(int shardId) {
+        ClusterImage image = latest;
+        return image != null
+                && image.metadataVersion() >= MetadataVersion.MISSING_LOGS
+                && image.shard(shardId)
+                        .filter(shard -> shard.lastKnownLeader() == brokerId)
+                        .isPresent()
+                && !held.contains(shardId);
     }
 
     private static boolean mayHoldLastCopies(ShardHost host) {
@@ -198,6 +213,7 @@ final class AssignedShards {
     }
 
     private void assign(ClusterImage image, ShardAssignment before, ShardAssignment now) {
+        held.invalidate();
         int id = now.shardId();
         boolean leads = now.leader() == brokerId;
         if (!leads || !Integer.valueOf(now.leaderEpoch()).equals(leading.get(id))) {

@@ -56,7 +56,7 @@ public final class LogDirectories {
             if (id.isEmpty() && homes.revision() == 0) {
                 throw new IOException("log directory " + path
                         + " is unusable, and no other directory records which shards it holds; remove it from log.dirs"
-                        + " to abandon those shards");
+                        + " to start without those shards");
             }
             id.ifPresent(known -> {
                 ids.put(path, known);
@@ -70,8 +70,11 @@ public final class LogDirectories {
         Map<Integer, Uuid> found = new TreeMap<>();
         for (LogDirectory directory : this.usable.values()) {
             for (int shard : directory.shardsOnDisk()) {
-                if (found.putIfAbsent(shard, directory.directoryId()) != null) {
-                    throw new IOException("shard " + shard + " exists in more than one directory of log.dirs");
+                Uuid other = found.putIfAbsent(shard, directory.directoryId());
+                if (other != null) {
+                    throw new IOException("shard " + shard + " exists in more than one directory of log.dirs: "
+                            + places.get(other) + " and " + directory.path() + "; move shards/" + shard
+                            + " out of the directory that was absent");
                 }
                 changed |= homes.put(shard, directory.directoryId());
             }

@@ -105,7 +105,7 @@ final class ShardDirectoryMap {
 
     /**
      * Sets the current directories and their paths, and returns whether the mapping changed. Shards in other
-     * directories are forgotten, because removing a directory from the configuration abandons its contents.
+     * directories are forgotten, so that they can be copied from other replicas; see {@link HeldShards}.
      */
     boolean directories(Map<Uuid, String> now) {
         boolean changed = !new HashMap<>(paths).equals(now);

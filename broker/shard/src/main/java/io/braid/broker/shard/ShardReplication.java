@@ -83,7 +83,13 @@ public final class ShardReplication {
 
     /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */
     public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
-        return shards.query(shardId, (host, nowMs) -> host.following().describeLog(), Optional.empty());
+        return shards.query(
+                shardId,
+                (host, nowMs) -> host.following()
+                        .describeLog()
+                        .map(log ->
+                                log.epochs().isEmpty() && assigned.lacksDirectoryOf(shardId) ? log.asMissing() : log),
+                Optional.empty());
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */

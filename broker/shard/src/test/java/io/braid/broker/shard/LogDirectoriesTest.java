@@ -67,7 +67,7 @@ class LogDirectoriesTest {
     }
 
     @Test
-    void removingADirectoryFromTheConfigurationAbandonsItsShards() throws Exception {
+    void removingADirectoryFromTheConfigurationReassignsItsShards() throws Exception {
         LogDirectories directories = directories("a", "b", "c");
         int inB = directories.indexOf(0) == 1 ? 0 : directories.indexOf(1) == 1 ? 1 : 2;
         close();

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,9 +27,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node with two log directories, one of which fails. */
 @Timeout(180)
@@ -82,6 +88,53 @@ class LogDirectoryFailureTest {
                 assertThat(ends.get(p)).isEqualTo(inTwo.contains(p.partition()) ? 1 : 2);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shardsOfAnUnmountedOrUnconfiguredDirectoryWaitForIt(boolean configured) throws Exception {
+        Path one = dir.resolve("one");
+        Path two = dir.resolve("two");
+        Set<Integer> inTwo;
+        int written;
+        try (TestNode node = start(one, two);
+                Admin admin = node.admin()) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.empty())))
+                    .all()
+                    .get();
+            for (int p = 0; p < 3; p++) { // the fourth shard stays unwritten
+                send(node, p);
+            }
+            inTwo = partitionsIn(admin, two);
+            written = Collections.min(inTwo);
+        }
+
+        Files.move(two, dir.resolve("away"));
+        try (TestNode node = configured ? start(one, two) : TestNode.start(one);
+                Admin admin = node.admin()) {
+            Waits.await("only the directory's partitions are offline")
+                    .until(
+                            () -> leaderless(admin),
+                            offline -> offline.containsAll(inTwo) && offline.size() == PARTITIONS / 2);
+        }
+
+        Utils.delete(two.toFile());
+        Files.move(dir.resolve("away"), two);
+        try (TestNode node = start(one, two);
+                Admin admin = node.admin();
+                KafkaConsumer<byte[], byte[]> consumer = node.consumer()) {
+            Waits.await("all partitions are online").until(() -> leaderless(admin), Set::isEmpty);
+            assertThat(consumer.endOffsets(List.of(new TopicPartition(TOPIC, written)))
+                            .values())
+                    .containsExactly(1L);
+        }
+    }
+
+    private static Set<Integer> leaderless(Admin admin) throws Exception {
+        return admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions().stream()
+                .filter(p -> p.leader() == null || p.leader().isEmpty())
+                .map(p -> p.partition())
+                .collect(Collectors.toSet());
     }
 
     @Test

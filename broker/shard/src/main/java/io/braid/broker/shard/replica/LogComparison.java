@@ -19,6 +19,7 @@ import java.util.Optional;
  *   <li>Divergent logs need the last leader's epoch, or that leader's log on the newer branch. Otherwise it may have committed
  *       the older branch, and then lost its own epoch in a power failure. The shard waits for an operator, as it does if the newest log has
  *       a gap.
+ *   <li>If the last ISR member's directory is missing, only an operator can let the shard continue empty.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
  *       disks, which the metadata does not keep.
  * </ul>
@@ -72,6 +73,12 @@ public final class LogComparison {
                         .thenComparing(log -> !shard.adding().contains(log.brokerId()))
                         .thenComparing(log -> log.brokerId() != shard.lastKnownLeader()))
                 .orElseThrow();
+        if (best.epochs().isEmpty() && logs.stream().anyMatch(ReplicaLog::isMissing)) {
+            return waiting("broker " + shard.lastKnownLeader()
+                    + " has started without the shard's directory, and no other replica has records;"
+                    + " mount that disk or add it to log.dirs and restart the broker, or continue empty with braid shards elect "
+                    + shard.id() + " --unclean");
+        }
         if (best.hasGap()) {
             return waiting("the newest log, on broker " + best.brokerId() + ", has a gap");
         }

@@ -23,6 +23,7 @@ class LogComparisonTest {
                 "the leader kept most     | 5:30      | 5:20      | 5:10      | 1",
                 "the leader lost its tail | 5:10      | 5:20      | 5:30      | 3",
                 "replaced disk            | empty     | 3:10      | 5:30 3:20 | 3",
+                "missing directory        | empty gap | 3:10      | 5:30 3:20 | 3",
                 "equal logs               | 5:30      | 5:30      | 5:30      | 2",
                 "never written            | empty     | empty     | empty     | 2",
                 "uncommitted longer tail  | 5:21 3:20 | 3:90      | 5:22 3:20 | 3",
@@ -44,6 +45,7 @@ class LogComparisonTest {
             delimiter = '|',
             value = {
                 "5:30 gap  | 5:20      | 5:20 | on broker 1, has a gap",
+                "empty gap | empty     | empty | mount that disk",
                 "2:25      | 3:30 2:20 | 2:10 | the logs diverge",
                 "2:20      | 3:30 2:20 | 2:25 | the logs diverge",
                 "3:25 2:20 gap | 3:30 2:20 | 2:28 | the logs diverge",

@@ -1,0 +1,103 @@
+package io.braid.broker.shard;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.log.disk.CheckedProperties;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records in each log directory the shards that have been in sync there. A shard has no files before its first append, so only this
+ * record distinguishes an unwritten log from one on a disk that is unmounted, replaced or no longer configured.
+ *
+ * <p>One thread at a time applies images. Any thread may query.
+ */
+final class HeldShards {
+    private static final Logger LOG = LoggerFactory.getLogger(HeldShards.class);
+    private static final String FILE = "held-shards";
+    private static final String VERSION = "1";
+    private static final Pattern ID = Pattern.compile("\\d+");
+
+    private final int brokerId;
+    private final LogDirectories directories;
+    private final Map<Path, Set<Integer>> stored = new ConcurrentHashMap<>();
+
+    private boolean outdated = true;
+
+    HeldShards(int brokerId, LogDirectories directories) {
+        this.brokerId = brokerId;
+        this.directories = directories;
+        directories
+                .paths()
+                .forEach(path -> stored.put(path, directories.failed(path) ? Set.of() : read(path.resolve(FILE))));
+    }
+
+    private static Set<Integer> read(Path file) {
+        try {
+            return !Files.exists(file)
+                    ? Set.of()
+                    : CheckedProperties.read(file).filter(read -> VERSION.equals(read.getProperty("version"))).stream()
+                            .flatMap(read ->
+                                    ID.matcher(read.getProperty("shards", "")).results())
+                            .map(id -> Integer.valueOf(id.group()))
+                            .collect(Collectors.toSet());
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("event=held_shards_not_read file={} reason=\"{}\"", file, e.toString());
+            return Set.of();
+        }
+    }
+
+    boolean contains(int shardId) {
+        return stored.values().stream().anyMatch(shards -> shards.contains(shardId));
+    }
+
+    /** Called when an assignment of this broker has changed. */
+    void invalidate() {
+        outdated = true;
+    }
+
+    /** Blocks if a shard has arrived or left. Ignores an image whose ISRs refer to other directories of this broker. */
+    void apply(ClusterImage image) {
+        if (!outdated
+                || image.broker(brokerId)
+                        .filter(self -> self.directoryIds().equals(directories.directoryIds()))
+                        .isEmpty()) {
+            return;
+        }
+        outdated = false;
+        Map<Path, Set<Integer>> held = new HashMap<>();
+        for (ShardImage shard : image.shards()) {
+            if (shard.replicas().contains(brokerId) && (shard.isr().contains(brokerId) || contains(shard.id()))) {
+                Path home = directories.paths().get(directories.indexOf(shard.id()));
+                held.computeIfAbsent(home, path -> new TreeSet<>()).add(shard.id());
+            }
+        }
+        for (Path path : directories.paths()) {
+            Set<Integer> shards = held.getOrDefault(path, Set.of());
+            if (!directories.failed(path) && !shards.equals(stored.get(path))) {
+                write(path, shards);
+            }
+        }
+    }
+
+    private void write(Path directory, Set<Integer> shards) {
+        String ids = shards.stream().map(String::valueOf).collect(Collectors.joining(","));
+        try {
+            CheckedProperties.write(directory.resolve(FILE), Map.of("version", VERSION, "shards", ids));
+            stored.put(directory, shards);
+        } catch (IOException e) {
+            outdated = true;
+            LOG.warn("event=held_shards_not_saved directory={} reason=\"{}\"", directory, e.toString());
+        }
+    }
+}
