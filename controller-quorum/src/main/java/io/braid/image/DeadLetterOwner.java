@@ -1,9 +1,6 @@
 package io.braid.image;
 
 import io.braid.protocol.Principal;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
@@ -12,9 +9,9 @@ import java.util.Optional;
  * owner is a hidden config of the group, so that it changes atomically with those settings. Its value is the address in
  * hexadecimal, a colon and the principal, such as {@code 7f000001:User:alice}.
  *
- * @param address the client's address, because ACLs can name hosts
+ * @param hexAddress the client's address, because ACLs can name hosts
  */
-public record DeadLetterOwner(Principal user, InetAddress address) {
+public record DeadLetterOwner(Principal user, String hexAddress) {
     public static final String KEY = "errors.deadletterqueue.owner";
 
     private static final String TOPIC_KEY = "errors.deadletterqueue.topic.name";
@@ -31,16 +28,10 @@ public record DeadLetterOwner(Principal user, InetAddress address) {
 
     private static DeadLetterOwner parse(String value) {
         String[] parts = value.split(":", 3);
-        try {
-            return new DeadLetterOwner(
-                    new Principal(parts[1], parts[2]),
-                    InetAddress.getByAddress(HexFormat.of().parseHex(parts[0])));
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("the stored " + KEY + " has an invalid address", e);
-        }
+        return new DeadLetterOwner(new Principal(parts[1], parts[2]), parts[0]);
     }
 
     public String toConfigValue() {
-        return HexFormat.of().formatHex(address.getAddress()) + ":" + user;
+        return hexAddress + ":" + user;
     }
 }

@@ -18,7 +18,7 @@ class ConfigOwnershipTest {
                 .orElseThrow();
 
         assertThat(owner.user()).isEqualTo(new Principal("User", "a:b"));
-        assertThat(owner.address().getHostAddress()).isEqualTo("127.0.0.1");
+        assertThat(owner.hexAddress()).isEqualTo("7f000001");
         assertThat(owner.toConfigValue()).isEqualTo("7f000001:User:a:b");
     }
 

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -273,7 +274,8 @@ public final class ConfigAlterer {
                 .collect(Collectors.toCollection(ArrayList::new));
         if (setsDeadLetters(alteration) && image.metadataVersion() >= MetadataVersion.DEAD_LETTER_OWNERS) {
             DeadLetterOwner owner = new DeadLetterOwner(
-                    caller.principal(), caller.remoteAddress().getAddress());
+                    caller.principal(),
+                    HexFormat.of().formatHex(caller.remoteAddress().getAddress().getAddress()));
             operations.add(Operation.set(DeadLetterOwner.KEY, owner.toConfigValue()));
         }
         ConfigLocation location = ConfigLocation.of(alteration.resource());

@@ -8,7 +8,10 @@ import io.braid.image.ClusterImage;
 import io.braid.image.DeadLetterOwner;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -68,7 +71,15 @@ public record DeadLetterAccess(
 
     private static Optional<Caller> owner(ClusterImage image, String group) {
         return DeadLetterOwner.in(image.config(ClusterImage.GROUP_RESOURCE, group))
-                .map(owner -> new Caller(owner.user(), "", new InetSocketAddress(owner.address(), 0), CLIENT_ID));
+                .map(owner -> new Caller(owner.user(), "", new InetSocketAddress(address(owner), 0), CLIENT_ID));
+    }
+
+    private static InetAddress address(DeadLetterOwner owner) {
+        try {
+            return InetAddress.getByAddress(HexFormat.of().parseHex(owner.hexAddress()));
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("the stored " + DeadLetterOwner.KEY + " has an invalid address", e);
+        }
     }
 
     private Optional<ApiException> require(Caller owner, AclOperation operation, String topic) {
