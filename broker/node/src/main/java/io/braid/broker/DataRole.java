@@ -66,7 +66,7 @@ final class DataRole implements Component {
                 node.id(),
                 node.shards(),
                 node.metadata(),
-                new ConfiguredTopicRules(node.topicSettings(), stored::writeBlock),
+                new ConfiguredTopicRules(node.topicSettings(), stored),
                 Optional.of(new SchemaValidator(
                         node.schemas().parsed()::get,
                         node.schemas()::catchUp,

@@ -3,12 +3,12 @@ package io.braid.broker.produce;
 import io.braid.broker.config.SchemaValidation;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
+import io.braid.broker.quota.StoredLimits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -19,23 +19,26 @@ public final class ConfiguredTopicRules implements TopicRules {
     private static final int MAX_ENTRIES = 10_000;
 
     private final TopicSettingsCache settings;
-    private final BiFunction<ClusterImage, String, Optional<String>> writeBlocks;
+    private final StoredLimits stored;
     private final Map<TopicSettings, Settings> derived = new ConcurrentHashMap<>();
     /** Caches the last result, because most requests use the same settings and hashing them is slow. */
     private volatile Derived last;
 
     private record Derived(TopicSettings from, Settings settings) {}
 
-    /** @param writeBlocks returns why writes to a topic are currently blocked, if they are */
-    public ConfiguredTopicRules(
-            TopicSettingsCache settings, BiFunction<ClusterImage, String, Optional<String>> writeBlocks) {
+    public ConfiguredTopicRules(TopicSettingsCache settings, StoredLimits stored) {
         this.settings = settings;
-        this.writeBlocks = writeBlocks;
+        this.stored = stored;
     }
 
     @Override
     public Optional<String> writeBlock(ClusterImage image, TopicImage topic) {
-        return writeBlocks.apply(image, topic.name());
+        return stored.writeBlock(image, topic.name());
+    }
+
+    @Override
+    public void onAppended(String topic, long bytes) {
+        stored.onAppended(topic, bytes);
     }
 
     @Override

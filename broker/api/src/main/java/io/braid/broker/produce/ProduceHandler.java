@@ -123,7 +123,7 @@ public final class ProduceHandler implements ApiHandler {
         this.nextWarningNs = new AtomicLong(shards.runtime().nowNs());
     }
 
-    /** Returns a handler for dead letters, to which neither ACLs nor schemas apply. A rejection would block their queue. */
+    /** Returns a handler for dead letters, which their sender authorizes. Schemas do not apply, because a rejection would block their queue. */
     public ProduceHandler forDeadLetters() {
         return new ProduceHandler(
                 brokerId,
@@ -311,7 +311,7 @@ public final class ProduceHandler implements ApiHandler {
             }
             partitions.add(p);
         }
-        return new TopicProduce(id, sent.name(), partitions);
+        return new TopicProduce(id, name, partitions);
     }
 
     private TopicRules.Settings settingsOf(ClusterImage now, TopicImage topic, String name) {
@@ -485,12 +485,17 @@ public final class ProduceHandler implements ApiHandler {
 
     private void count(List<TopicProduce> topics) {
         for (TopicProduce topic : topics) {
+            long bytes = 0;
             for (PartitionProduce p : topic.partitions()) {
                 if (p.error() == Errors.NONE) {
                     traffic.produced(topic.id(), p.partition(), p.shardId(), p.sizeBytes());
+                    bytes += p.sizeBytes();
                 } else {
                     traffic.rejected(ApiKeys.PRODUCE, p.error());
                 }
+            }
+            if (bytes > 0) {
+                rules.onAppended(topic.name(), bytes);
             }
         }
     }

@@ -26,4 +26,7 @@ public interface TopicRules {
     default Optional<String> writeBlock(ClusterImage image, TopicImage topic) {
         return Optional.empty();
     }
+
+    /** Counts appended bytes toward {@link #writeBlock}. Called from any thread. */
+    default void onAppended(String topic, long bytes) {}
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Enforces the {@code stored_bytes} limits of topic prefixes. In each round, every broker sums the sizes of the
  * partitions that it leads and reports to the unfenced broker with the lowest id, which responds with the cluster
- * totals. A write therefore costs only a lookup, and a full prefix is detected within two rounds. Thread-safe.
+ * totals. Between rounds, a broker adds its own writes to the totals, so a slow round does not suspend a limit. Thread-safe.
  *
  * <p>A broker updates its sums from the topics whose size has changed. It scans all partitions of a shard only when it
  * becomes the leader, the set of limited prefixes changes, a topic with such a prefix is deleted, or over 65,000 of the
@@ -56,8 +56,7 @@ public final class StoredLimits implements Component {
     private final StoredTotals totals = new StoredTotals();
 
     private volatile Map<String, Long> stored = Map.of();
-    /** The entries of {@link #stored} that reached their limit; usually none. */
-    private volatile Map<String, Long> full = Map.of();
+    private final StoredEstimates estimates = new StoredEstimates();
 
     /**
      * Creates an instance without any totals.
@@ -74,12 +73,22 @@ public final class StoredLimits implements Component {
 
     /** Returns why writes to a topic are blocked, or empty if they are allowed. */
     public Optional<String> writeBlock(ClusterImage image, String topic) {
-        Map<String, Long> known = full;
-        return known.isEmpty()
-                ? Optional.empty()
-                : image.topicLimits().of(topic).stream()
-                        .flatMap(use -> use.storageViolation(known.getOrDefault(use.prefix(), 0L)).stream())
-                        .findFirst();
+        for (TopicLimits.Usage use : image.topicLimits().of(topic)) {
+            Optional<String> violation = use.storageViolation(estimates.of(use.prefix()));
+            if (violation.isPresent()) {
+                return violation;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Counts a write until a round includes it. */
+    public void onAppended(String topic, long bytes) {
+        for (TopicLimits.Usage use : metadata.image().topicLimits().of(topic)) {
+            if (use.limits().containsKey(TopicLimits.STORED_BYTES)) {
+                estimates.add(use.prefix(), bytes);
+            }
+        }
     }
 
     /** Returns the stored bytes of each limited prefix as of the last round. */
@@ -100,50 +109,58 @@ public final class StoredLimits implements Component {
     /** Starts a round if a prefix has a limit and no round is running. Does not block. */
     public void poll() {
         ClusterImage image = metadata.image();
-        Map<String, Double> limits = limits(image);
+        Set<String> limits = limitedPrefixes(image);
         if (limits.isEmpty()) {
             led.stop();
-            updateTotals(Map.of(), limits);
+            updateTotals(Map.of(), Map.of(), new StoredBytesResponse(Map.of()), limits);
             return;
         }
         long startMs = clockMs.getAsLong();
         if (startMs < nextRoundMs || !round.compareAndSet(false, true)) {
             return;
         }
-        var unused = led.sum(image.topicLimits(), limits.keySet())
+        var unused = led.sum(image.topicLimits(), limits)
                 .thenCompose(own -> {
                     nextRoundMs = clockMs.getAsLong() + IDLE_RATIO * (clockMs.getAsLong() - startMs) - POLL_MS;
-                    return report(image, own);
+                    // Taken after the sum, so that no write counts twice.
+                    Map<String, Long> estimated = estimates.snapshot();
+                    return report(image, own)
+                            .exceptionally(failure -> {
+                                LOG.debug("event=stored_bytes_unknown reason=\"{}\"", failure.toString());
+                                return StoredBytesResponse.INCOMPLETE;
+                            })
+                            .thenAccept(response -> updateTotals(estimated, own, response, limits));
                 })
-                .whenComplete((response, failure) -> {
+                .whenComplete((done, failure) -> {
                     round.set(false);
                     if (failure != null) {
                         LOG.debug("event=stored_bytes_unknown reason=\"{}\"", failure.toString());
-                    } else if (response.complete()) {
-                        updateTotals(response.bytes(), limits);
                     }
                 });
     }
 
-    private static Map<String, Double> limits(ClusterImage image) {
-        Map<String, Double> limits = new HashMap<>();
+    private static Set<String> limitedPrefixes(ClusterImage image) {
+        Set<String> prefixes = new HashSet<>();
         if (image.metadataVersion() < MetadataVersion.STORED_LIMITS) {
-            return limits; // brokers of older releases do not support the request
+            return prefixes; // brokers of older releases do not support the request
         }
         image.topicLimits().forEach(use -> {
-            String most = use.limits().get(TopicLimits.STORED_BYTES);
-            if (most != null) {
-                limits.put(use.prefix(), Double.parseDouble(most));
+            if (use.limits().containsKey(TopicLimits.STORED_BYTES)) {
+                prefixes.add(use.prefix());
             }
         });
-        return limits;
+        return prefixes;
     }
 
-    private void updateTotals(Map<String, Long> bytes, Map<String, Double> limits) {
-        Map<String, Long> above = new HashMap<>(bytes);
-        above.entrySet().removeIf(one -> one.getValue() < limits.getOrDefault(one.getKey(), Double.POSITIVE_INFINITY));
-        stored = bytes;
-        full = Map.copyOf(above);
+    /** Without new cluster totals, uses the larger of the last totals and this broker's sums, which reflect retention. */
+    private void updateTotals(
+            Map<String, Long> estimated, Map<String, Long> own, StoredBytesResponse response, Set<String> limits) {
+        if (response.complete()) {
+            stored = response.bytes();
+        }
+        Map<String, Long> bytes = new HashMap<>(stored);
+        own.forEach((prefix, sum) -> bytes.merge(prefix, sum, Math::max));
+        estimates.correct(estimated, bytes, limits);
     }
 
     private CompletableFuture<StoredBytesResponse> report(ClusterImage image, Map<String, Long> own) {

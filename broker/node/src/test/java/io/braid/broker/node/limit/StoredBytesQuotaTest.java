@@ -74,6 +74,14 @@ class StoredBytesQuotaTest {
             awaitLong("the prefix accepts writes again")
                     .pollInterval(WRITE_INTERVAL)
                     .until(() -> write(producer, "shop.a", 0), String::isEmpty);
+
+            // A broker counts its own writes immediately. One round can miss the write that is in flight.
+            int accepted = 0;
+            while (accepted < 10
+                    && write(producer, "shop.a", 0, new byte[200_000]).isEmpty()) {
+                accepted++;
+            }
+            assertThat(accepted).isLessThanOrEqualTo(2);
         }
     }
 
