@@ -72,6 +72,16 @@ public final class SharedBudget {
         return new SharedBudget(partSetting, () -> partCapacity, perUser, this);
     }
 
+    public boolean isPerUser() {
+        return perUser;
+    }
+
+    /** Returns the amount that the user can still reserve, regardless of any pool. It is negative beyond the user's share. */
+    public synchronized long availableTo(Principal user) {
+        long own = heldBy(user)[0];
+        return shareOf(user, capacity.getAsLong() - (used - own)) - own;
+    }
+
     boolean isUnlimited() {
         return unlimited;
     }

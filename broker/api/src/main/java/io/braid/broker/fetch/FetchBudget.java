@@ -1,6 +1,8 @@
 package io.braid.broker.fetch;
 
+import io.braid.protocol.Principal;
 import io.braid.protocol.invariant.Invariants;
+import io.braid.protocol.network.SharedBudget;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -16,25 +18,42 @@ public final class FetchBudget {
 
     private final long maxBytes;
     private final AtomicLong held;
+    private final SharedBudget shares;
+    private final Principal user;
     private final AtomicLong heldByConnection = new AtomicLong();
 
     public FetchBudget(long maxBytes) {
-        this(maxBytes, new AtomicLong());
+        this(maxBytes, false);
     }
 
-    private FetchBudget(long maxBytes, AtomicLong held) {
+    /** @param perUser whether the budget is exhausted for a user who holds a {@linkplain SharedBudget full share} */
+    FetchBudget(long maxBytes, boolean perUser) {
+        this(
+                maxBytes,
+                new AtomicLong(),
+                perUser ? new SharedBudget("", maxBytes, true) : SharedBudget.UNLIMITED,
+                Principal.ANONYMOUS);
+    }
+
+    private FetchBudget(long maxBytes, AtomicLong held, SharedBudget shares, Principal user) {
+        this.shares = shares;
+        this.user = user;
         this.maxBytes = maxBytes;
         this.held = held;
     }
 
     /** Returns a view of the same budget for one connection. */
-    public FetchBudget forConnection() {
-        return new FetchBudget(maxBytes, held);
+    public FetchBudget forConnection(Principal client) {
+        return new FetchBudget(maxBytes, held, shares, client);
     }
 
     /** Returns whether the budget is exhausted and this connection already holds more than a small response. */
     public boolean excludesConnection() {
-        return heldByConnection.get() > SMALL_RESPONSE_BYTES && held.get() >= maxBytes;
+        return heldByConnection.get() > SMALL_RESPONSE_BYTES && available(held.get()) <= 0;
+    }
+
+    private long available(long heldBytes) {
+        return shares.isPerUser() ? Math.min(maxBytes - heldBytes, shares.availableTo(user)) : maxBytes - heldBytes;
     }
 
     /**
@@ -44,9 +63,10 @@ public final class FetchBudget {
     public int reserve(int wanted) {
         while (true) {
             long now = held.get();
-            int granted = (int) Math.min(wanted, Math.max(maxBytes - now, Math.min(wanted, SMALL_RESPONSE_BYTES)));
+            int granted = (int) Math.min(wanted, Math.max(available(now), Math.min(wanted, SMALL_RESPONSE_BYTES)));
             if (held.compareAndSet(now, now + granted)) {
                 heldByConnection.addAndGet(granted);
+                shares.adjust(user, granted);
                 return granted;
             }
         }
@@ -55,6 +75,7 @@ public final class FetchBudget {
     /** Adjusts the reserved bytes unconditionally, because a response's first batch may exceed every limit. */
     public void add(long bytes) {
         held.addAndGet(bytes);
+        shares.adjust(user, bytes);
         Invariants.expect(heldByConnection.addAndGet(bytes) >= 0, "a connection releases only its own fetch memory");
     }
 

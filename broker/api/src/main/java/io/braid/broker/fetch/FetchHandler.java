@@ -83,7 +83,7 @@ public final class FetchHandler implements ApiHandler {
                 readers,
                 PooledByteBufAllocator.DEFAULT,
                 limits,
-                new FetchBudget(limits.maxHeldBytes()),
+                new FetchBudget(limits.maxHeldBytes(), limits.sessionHeap().isPerUser()),
                 new AtomicInteger());
         this.rejections = new SessionRejections(metadata.runtime());
         this.traffic = traffic;
@@ -179,7 +179,7 @@ public final class FetchHandler implements ApiHandler {
     private Client newClient(ConnectionState connection) {
         Client client = new Client(
                 connection.eventLoop(),
-                service.forConnection(),
+                service.forConnection(connection.principal()),
                 new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()),
                 viewConsumers.new Connection());
         connection.put(client);

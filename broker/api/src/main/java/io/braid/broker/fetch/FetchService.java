@@ -5,6 +5,7 @@ import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.Principal;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,7 +36,7 @@ record FetchService(
         FetchBudget budget,
         AtomicInteger waiting) {
     /** Returns the same service with a budget that also tracks the bytes held by one connection. */
-    FetchService forConnection() {
+    FetchService forConnection(Principal user) {
         return new FetchService(
                 shards,
                 metadata,
@@ -47,7 +48,7 @@ record FetchService(
                 readers,
                 allocator,
                 limits,
-                budget.forConnection(),
+                budget.forConnection(user),
                 waiting);
     }
 

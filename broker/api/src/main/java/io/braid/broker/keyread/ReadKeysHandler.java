@@ -73,7 +73,7 @@ public final class ReadKeysHandler implements RespondingHandler<ReadKeysRequest,
 
     private Held held(ConnectionState connection) {
         return connection.get(Held.class).orElseGet(() -> {
-            Held held = new Held(service.budget().forConnection(), new AtomicLong());
+            Held held = new Held(service.budget().forConnection(connection.principal()), new AtomicLong());
             connection.put(held);
             return held;
         });

@@ -54,7 +54,7 @@ final class ScanConnection {
         this.moved = moved;
         this.patterns = patterns;
         this.signal = new ScanSignal(state.eventLoop());
-        this.budget = service.budget().forConnection();
+        this.budget = service.budget().forConnection(user);
     }
 
     ScanSignal signal() {

@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.Principal;
 import org.junit.jupiter.api.Test;
 
 class FetchBudgetTest {
@@ -20,8 +21,8 @@ class FetchBudgetTest {
     @Test
     void exhaustedBudgetExcludesOnlyConnectionsWithUnreadResponses() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
-        FetchBudget stalled = budget.forConnection();
-        FetchBudget other = budget.forConnection();
+        FetchBudget stalled = budget.forConnection(Principal.ANONYMOUS);
+        FetchBudget other = budget.forConnection(Principal.ANONYMOUS);
         stalled.reserve(9 * SMALL);
         assertThat(stalled.excludesConnection()).isFalse();
         stalled.reserve(9 * SMALL);
@@ -41,5 +42,19 @@ class FetchBudgetTest {
         assertThat(budget.reserve(100 * SMALL)).isEqualTo(8 * SMALL);
         budget.release(10 * SMALL);
         assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void oneUserLeavesMemoryForTheOthers() {
+        FetchBudget budget = new FetchBudget(16 * SMALL, true);
+        FetchBudget stalled = budget.forConnection(new Principal("User", "a"));
+        FetchBudget other = budget.forConnection(new Principal("User", "b"));
+
+        assertThat(stalled.reserve(16 * SMALL)).isEqualTo(12 * SMALL);
+
+        assertThat(stalled.excludesConnection()).isTrue();
+        assertThat(other.reserve(16 * SMALL)).isEqualTo(3 * SMALL);
+        stalled.release(12 * SMALL);
+        assertThat(other.reserve(16 * SMALL)).isEqualTo(9 * SMALL);
     }
 }

@@ -11,7 +11,7 @@ record ShareConnection(Set<ShareSession> sessions, FetchBudget unsentRecords) {
     static ShareConnection of(ConnectionState connection, ShareLimits limits) {
         return connection.get(ShareConnection.class).orElseGet(() -> {
             ShareConnection created = new ShareConnection(
-                    ConcurrentHashMap.newKeySet(), limits.unsentRecords().forConnection());
+                    ConcurrentHashMap.newKeySet(), limits.unsentRecords().forConnection(connection.principal()));
             connection.put(created);
             connection.onClose(() -> created.sessions.forEach(session -> session.onDisconnect(created)));
             return created;
