@@ -30,6 +30,7 @@ import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
+import io.braid.broker.mirror.source.EncryptedLogins;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.produce.codec.BatchDecompressor;
@@ -242,7 +243,10 @@ record BrokerComponents(
 
     private static void addMirroring(BrokerContext node, GroupCoordinator groups, QueueRole queues, Lifecycle list)
             throws IOException {
-        PermittedLogins linkLogins = PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS));
+        PermittedLogins linkLogins = new EncryptedLogins(
+                PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS)),
+                node.values().get(SaslKeys.LINK_SECRET),
+                node.runtime().random());
         Mirroring mirroring = list.add(new Mirroring(
                 new Mirroring.Node(
                         node.config(),

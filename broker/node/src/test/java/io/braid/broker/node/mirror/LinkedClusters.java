@@ -52,14 +52,24 @@ final class LinkedClusters implements AutoCloseable {
 
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final List<String> COMMON = List.of(
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users", "User:ANONYMOUS;User:link;User:admin",
-            "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT",
-            "sasl.enabled.mechanisms", "PLAIN",
-            "shards.per.pool", "3",
-            "offsets.topic.num.partitions", "3",
-            "transaction.state.log.num.partitions", "1",
-            "group.initial.rebalance.delay.ms", "0");
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users",
+            "User:ANONYMOUS;User:link;User:admin",
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT",
+            "sasl.enabled.mechanisms",
+            "PLAIN",
+            "shards.per.pool",
+            "3",
+            "mirror.secret.key",
+            "key-of-the-brokers",
+            "offsets.topic.num.partitions",
+            "3",
+            "transaction.state.log.num.partitions",
+            "1",
+            "group.initial.rebalance.delay.ms",
+            "0");
 
     /** A record with its position. For a record in a view, the position is that in the covered topic. */
     record Stored(String topic, int partition, long offset, String value) {
