@@ -331,6 +331,15 @@ groups:
           summary: 'A certificate in {{ $labels.setting }} on {{ $labels.instance }} has {{ $value | humanizeDuration }} left.'
           runbook: docs/guides/troubleshoot.md#braidcertificateexpires
 
+      - alert: BraidSecurityGap
+        expr: braid_security_gaps > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} reports unprotected {{ $labels.kind }}.'
+          runbook: docs/guides/troubleshoot.md#braidsecuritygap
+
   - name: braid-mirroring
     rules:
       - alert: BraidMirrorLags

@@ -10,6 +10,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.NodeMetrics;
+import io.braid.broker.metrics.SecurityGaps;
 import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.tls.CertificateExpiry;
@@ -243,6 +244,7 @@ public final class BraidNode implements AutoCloseable {
         HeapShares heap = new HeapShares(plan);
         SessionMetadata metadata = new SessionMetadata(
                 runtime, metrics.commands(), () -> storage.topics(), () -> heap.limit(HeapShares.Kind.METADATA));
+        new SecurityGaps(config, metadata::image).bind(metrics.gauges());
         archive = opened(new ArchiveRole(config, platform, metadata));
         Map<Path, LogDirectory> directories = Uninterrupted.call(runtime, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();

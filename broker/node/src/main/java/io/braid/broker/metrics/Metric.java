@@ -64,6 +64,12 @@ enum Metric {
                     + " listener is cluster or raft for connections between nodes.",
             "listener",
             "setting"),
+    SECURITY_GAPS(
+            "braid.security.gaps",
+            Kind.GAUGE,
+            "gaps",
+            "The number of unprotected resources: this node's peer_ports, groups whose dead_letters have no owner, and unencrypted link_credentials.",
+            "kind"),
     PROTOCOL_VIOLATIONS(
             "braid.connections.violations",
             Kind.COUNTER,

@@ -53,6 +53,7 @@ public final class NodeGauges {
         EVENT_LOOP_QUEUE(Metric.EVENT_LOOP_QUEUE),
         HANDSHAKES_WAITING(Metric.HANDSHAKES_WAITING),
         PURGATORY(Metric.PURGATORY),
+        SECURITY_GAPS(Metric.SECURITY_GAPS),
         DISK_FREE(Metric.DISK_FREE),
         DISK_SLOW(Metric.DISK_SLOW),
         DISK_SIZE(Metric.DISK_SIZE);

@@ -1,16 +1,24 @@
 package io.braid.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.braid.broker.config.NodeConfig;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.HealthIssues;
 import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
+import io.braid.controller.MirrorChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
+import io.braid.image.DeadLetterOwner;
+import io.braid.image.MirrorSource;
+import io.braid.image.SecretSettings;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheus.PrometheusConfig;
@@ -106,6 +114,7 @@ class HealthChecksTest {
             case "BraidObjectStoreFails" -> meters.counter(Metric.ARCHIVE_REQUEST_ERRORS, () -> 1, "put");
             case "BraidCertificateExpires" ->
                 meters.gauge(Metric.CERTIFICATE_REMAINING, () -> 20 * 86_400, "SSL", "ssl.keystore.location");
+            case "BraidSecurityGap" -> causeSecurityGaps();
             case "BraidObjectStoreFenced" -> meters.gauge(Metric.ARCHIVE_FENCED, () -> 1);
             case "BraidArchiveDamaged" -> meters.gauge(Metric.ARCHIVE_DAMAGED_OBJECTS, () -> 1);
             case "BraidUploadLags" ->
@@ -211,6 +220,33 @@ class HealthChecksTest {
         reports.put(3, new DescribeHealthResponse(Errors.REQUEST_TIMED_OUT, "timeout"));
 
         assertThat(alerts()).containsExactly("BraidNodeDown", "BraidPrefixNearlyFull");
+    }
+
+    private void causeSecurityGaps() {
+        NodeConfig config = assertDoesNotThrow(() -> NodeConfig.parse(Map.of(
+                "node.id",
+                "2",
+                "inter.broker.listener",
+                "a:9095",
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer")));
+        var topic = ConfigChange.Operation.set("errors.deadletterqueue.topic.name", "dlq.a");
+        var owner = ConfigChange.Operation.set(DeadLetterOwner.KEY, "7f000001:User:a");
+        controller.apply(new Command.AlterConfigs(
+                List.of(
+                        new ConfigChange(ClusterImage.GROUP_RESOURCE, "old", false, List.of(topic)),
+                        new ConfigChange(ClusterImage.GROUP_RESOURCE, "new", false, List.of(topic, owner))),
+                false));
+        MirrorSource source = new MirrorSource("a:1", SecretSettings.of(Map.of("ssl.keystore.key", "k")), "other");
+        controller.apply(new Command.Mirror(new Uuid(2, 2), new MirrorChange.CreateLink("east", source, List.of(), 0)));
+        SecurityGaps gaps = new SecurityGaps(config, controller::image);
+        gaps.bind(new NodeGauges(meters));
+
+        assertThat(gaps.issues())
+                .extracting(HealthIssue::subject)
+                .containsExactly("broker 2", "group old", "link east");
+        assertThat(new MeterValues(registry).sum(Metric.SECURITY_GAPS)).isEqualTo(3);
+        reports.put(2, new DescribeHealthResponse(0, gaps.issues()));
     }
 
     private List<String> alerts() {

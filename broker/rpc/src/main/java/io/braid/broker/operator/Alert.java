@@ -49,6 +49,7 @@ public enum Alert {
     RECORDS_ONLY_IN_BACKUP("BraidRecordsOnlyInBackup", true),
     RETENTION_PAUSED("BraidRetentionPaused", false),
     CERTIFICATE_EXPIRES("BraidCertificateExpires", false),
+    SECURITY_GAP("BraidSecurityGap", false),
     FILES_RUN_OUT("BraidFilesRunOut", false);
 
     private final String rule;

@@ -1,0 +1,75 @@
+package io.braid.broker.metrics;
+
+import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.PeerSecurity;
+import io.braid.broker.operator.Alert;
+import io.braid.broker.operator.HealthIssue;
+import io.braid.image.ClusterImage;
+import io.braid.image.DeadLetterOwner;
+import io.braid.image.MirrorLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reports missing protections that a node tolerates so that existing clusters keep running. Thread-safe. */
+public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image) {
+    public void bind(NodeGauges gauges) {
+        long peerPorts = PeerSecurity.hasGap(config.values()) ? 1 : 0;
+        gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "peer_ports", () -> peerPorts);
+        if (config.node().isBroker()) {
+            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "dead_letters", () -> groupsWithoutOwner()
+                    .size());
+            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "link_credentials", () -> unencryptedLinks()
+                    .count());
+        }
+    }
+
+    public List<HealthIssue> issues() {
+        List<HealthIssue> issues = new ArrayList<>();
+        if (PeerSecurity.hasGap(config.values())) {
+            issues.add(Alert.SECURITY_GAP.issue(
+                    "broker " + config.node().nodeId(),
+                    "the node is secured, but ports between nodes use plaintext and grant full access",
+                    "enable TLS among nodes, or set cluster.allow.plaintext=true if no client can reach these ports"));
+        }
+        groupsWithoutOwner().stream()
+                .sorted()
+                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
+                .forEach(
+                        group -> issues.add(
+                                Alert.SECURITY_GAP.issue(
+                                        "group " + group,
+                                        "the group's dead letters have no owner, so they bypass ACLs and rate quotas",
+                                        "finish any upgrade, then set errors.deadletterqueue.topic.name again with braid queues configure")));
+        unencryptedLinks()
+                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
+                .forEach(
+                        link -> issues.add(
+                                Alert.SECURITY_GAP.issue(
+                                        "link " + link.name(),
+                                        "every node and restore point has the link's credentials in plaintext",
+                                        "finish any upgrade, set mirror.secret.key on all brokers, then give new credentials with braid mirror alter")));
+        return issues;
+    }
+
+    private List<String> groupsWithoutOwner() {
+        List<String> groups = new ArrayList<>();
+        if (AccessConfig.of(config.values()).enabled()) {
+            image.get().forEachConfig(resource -> {
+                if (resource.type() == ClusterImage.GROUP_RESOURCE
+                        && !DeadLetterOwner.topicIn(resource.configs()).isEmpty()
+                        && !resource.configs().containsKey(DeadLetterOwner.KEY)) {
+                    groups.add(resource.name());
+                }
+            });
+        }
+        return groups;
+    }
+
+    private Stream<MirrorLink> unencryptedLinks() {
+        return image.get().mirrorLinks().stream()
+                .filter(link -> link.source().settings().hasPlaintextSecret());
+    }
+}
