@@ -64,7 +64,7 @@ final class ConfigDecisions {
             }
             topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
             if (ofTopic
-                    && image.metadataVersion() >= MetadataVersion.STAGED_RESTORES
+                    && image.metadataVersion() >= MetadataVersion.PAUSE_OWNERS
                     && names(change, RetentionPause.TOPIC_KEY)
                     && !names(change, RetentionPause.OWNER_KEY)) {
                 RetentionPause.onAltered(after);

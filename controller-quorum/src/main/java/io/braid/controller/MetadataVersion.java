@@ -140,6 +140,12 @@ public final class MetadataVersion {
     /** From this level on, a broker renews its claim on the object store by replacing the claim's object. */
     public static final short CLAIM_RENEWALS = 16;
 
+    /** From this level on, a shard pins the catalog with which it starts. Older releases would never delete that pin. */
+    public static final short START_PINS = 16;
+
+    /** From this level on, a topic records whether a restore or an operator has paused its retention. */
+    public static final short PAUSE_OWNERS = 16;
+
     /** From this level on, topics can have a key index, whose files a snapshot copy includes. */
     public static final short KEY_INDEX = 16;
 

@@ -123,7 +123,7 @@ final class ArchiveRole implements AutoCloseable {
                 if (image.metadataVersion() >= MetadataVersion.ARCHIVE) {
                     storage.allowArchives();
                 }
-                if (image.metadataVersion() >= MetadataVersion.CLAIM_RENEWALS) {
+                if (image.metadataVersion() >= MetadataVersion.START_PINS) {
                     storage.startPinMs(startPinMs);
                 }
             }

@@ -237,7 +237,7 @@ record RestoredTopics(RestoreNode node) {
     }
 
     private static boolean recordsOwners(ClusterImage image) {
-        return image.metadataVersion() >= MetadataVersion.STAGED_RESTORES;
+        return image.metadataVersion() >= MetadataVersion.PAUSE_OWNERS;
     }
 
     /** Ends only the pauses that a restore has set. Returns a description of the topics that stay paused, or "". */
