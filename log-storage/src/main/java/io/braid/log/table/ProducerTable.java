@@ -166,7 +166,10 @@ public final class ProducerTable {
         }
         short epoch = BatchHeader.producerEpoch(buffer, at);
         long timestampMs = Math.max(nowMs, BatchHeader.maxTimestamp(buffer, at));
-        int known = find(partitionRow, producerId);
+        // Sequence 0 depends on no earlier state, so a replay need not load the producer.
+        int known = BatchHeader.baseSequence(buffer, at) == 0 && !BatchHeader.isControl(buffer, at)
+                ? NONE
+                : find(partitionRow, producerId);
         if (BatchHeader.isControl(buffer, at)) {
             if (known == NONE || epoch <= epoch(known)) {
                 if (known != NONE) {
