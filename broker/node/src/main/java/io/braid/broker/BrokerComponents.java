@@ -278,6 +278,7 @@ record BrokerComponents(
                 node.peers(),
                 node.runtime()::monotonicMs,
                 node.heap().loan(MemoryShare.EMPTY_TOPICS),
+                node.logs().paths().get(0),
                 node.config().topics().deleteEnabled()));
     }
 }

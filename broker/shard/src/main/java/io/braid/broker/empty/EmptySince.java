@@ -1,5 +1,7 @@
 package io.braid.broker.empty;
 
+import java.io.DataOutput;
+import java.io.IOException;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -56,6 +58,16 @@ final class EmptySince {
     long get(long key) {
         int at = find(key);
         return keys[at] == 0 ? NOT_SEEN : times[at];
+    }
+
+    /** Writes the key and the age of each entry. */
+    void writeAges(DataOutput out, long nowMs) throws IOException {
+        for (int i = 0; i < keys.length; i++) {
+            if (keys[i] != 0) {
+                out.writeLong(keys[i]);
+                out.writeLong(nowMs - times[i]);
+            }
+        }
     }
 
     int size() {

@@ -25,6 +25,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.memory.HeapLoan;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,6 +90,8 @@ public final class EmptyTopics implements AutoCloseable, Component {
     // Owned by the round's thread.
     private long nextRoundMs = Long.MIN_VALUE;
     private long attempts;
+    private final EmptySinceFile file;
+    private boolean restored;
     /** Deletions with an unknown outcome, which are resubmitted until the outcome is known. */
     private final List<Closing> undecided = new ArrayList<>();
     /** Undelivered requests to accept writes again for topics whose deletion was canceled, by broker id. */
@@ -104,6 +107,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
      *
      * @param clockMs a monotonic clock
      * @param heap the memory for tracking empty topics; further ones wait for a free entry
+     * @param directory stores for how long topics have been empty
      */
     public EmptyTopics(
             int brokerId,
@@ -112,6 +116,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
             PeerCalls peers,
             LongSupplier clockMs,
             HeapLoan heap,
+            Path directory,
             boolean deleteEnabled) {
         this.deleteEnabled = deleteEnabled;
         this.runtime = shards.runtime();
@@ -122,6 +127,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
         this.peers = peers;
         this.clockMs = clockMs;
         this.heap = heap;
+        this.file = new EmptySinceFile(directory);
     }
 
     /**
@@ -202,6 +208,10 @@ public final class EmptyTopics implements AutoCloseable, Component {
         }
     }
 
+    private int maxEntries() {
+        return Integer.highestOneBit((int) Math.min(1 << 28, heap.take() / ENTRY_BYTES));
+    }
+
     private List<Due> forget() {
         seen = new EmptySince();
         heap.release();
@@ -241,6 +251,10 @@ public final class EmptyTopics implements AutoCloseable, Component {
 
     /** Scans all topics that have a rule and returns the ones that this broker must delete. */
     private List<Due> scan(ClusterImage image, long nowMs) {
+        if (!restored) {
+            restored = true;
+            seen = file.read(maxEntries(), nowMs);
+        }
         Scan look = new Scan(image, nowMs);
         long count = 0;
         for (String prefix : image.prefixRules().outermostPrefixes(rule -> retentionMs(rule) < Long.MAX_VALUE)) {
@@ -254,6 +268,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
         nextRoundMs = Math.max(nextRoundMs, nowMs + count / TOPICS_PER_MS);
         look.finish();
         seen = look.now;
+        file.save(seen, nowMs);
         if (seen.size() == 0) {
             heap.release();
         }
@@ -277,7 +292,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
         private final List<Due> due = new ArrayList<>();
 
         /** The number of entries that this scan may still add. */
-        private int room = Integer.highestOneBit((int) Math.min(1 << 28, heap.take() / ENTRY_BYTES)) - before.size();
+        private int room = maxEntries() - before.size();
 
         Scan(ClusterImage image, long nowMs) {
             this.image = image;

@@ -2,11 +2,16 @@ package io.braid.broker.empty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EmptySinceTest {
 
@@ -38,5 +43,22 @@ class EmptySinceTest {
         assertThat(table.get(EmptySince.key(topic, 1, 10))).isEqualTo(5);
         assertThat(table.get(EmptySince.key(topic, 1, 11))).isEqualTo(EmptySince.NOT_SEEN);
         assertThat(table.get(EmptySince.key(topic, 2, 10))).isEqualTo(EmptySince.NOT_SEEN);
+    }
+
+    @Test
+    void fileKeepsAgesUnlessItIsCorrupt(@TempDir Path dir) throws IOException {
+        EmptySince table = new EmptySince();
+        table.put(7, 100);
+        new EmptySinceFile(dir).save(table, 116);
+        byte[] bytes = Files.readAllBytes(dir.resolve("empty-topics"));
+        assertThat(HexFormat.of().formatHex(bytes))
+                .startsWith("00000001" + "00000001" + "0000000000000007" + "0000000000000010")
+                .hasSize(56);
+        assertThat(new EmptySinceFile(dir).read(1, 0).get(7)).isEqualTo(-16);
+        assertThat(new EmptySinceFile(dir).read(0, 0).size()).isZero();
+
+        bytes[17] = 1;
+        Files.write(dir.resolve("empty-topics"), bytes);
+        assertThat(new EmptySinceFile(dir).read(1, 0).size()).isZero();
     }
 }

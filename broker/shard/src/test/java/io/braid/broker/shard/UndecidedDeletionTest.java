@@ -11,6 +11,7 @@ import io.braid.controller.ConfigChange;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +48,7 @@ class UndecidedDeletionTest {
                     (broker, api, request, timeout) -> CompletableFuture.failedFuture(new AssertionError(request)),
                     this::nowMs,
                     MemoryShare.EMPTY_TOPICS::bytes,
+                    dir,
                     true)) {
                 // A round reads the clock at most twice, so the round of the decision has ended after three reads.
                 TwoBrokers.WAIT.until(() -> {
@@ -94,5 +97,37 @@ class UndecidedDeletionTest {
                                 : CommandResult.failed(Errors.REQUEST_TIMED_OUT, "lost"));
             }
         };
+    }
+
+    @Test
+    void restartKeepsTheAgeOfAnEmptyTopic(@TempDir Path dir) throws Exception {
+        try (TwoBrokers brokers = new TwoBrokers(dir)) {
+            ConfigChange.Operation retention = ConfigChange.Operation.set("empty.topic.retention.ms", "600000");
+            brokers.controller.apply(new Command.AlterConfigs(
+                    List.of(new ConfigChange(ClusterImage.PREFIX_RULE_RESOURCE, "t", false, List.of(retention))),
+                    false));
+
+            runForSixMinutes(brokers, dir, () -> Files.exists(dir.resolve("empty-topics")));
+            assertThat(submitted).isEmpty();
+            runForSixMinutes(brokers, dir, () -> !submitted.isEmpty());
+        }
+    }
+
+    private void runForSixMinutes(TwoBrokers brokers, Path dir, BooleanSupplier done) {
+        AtomicLong uptimeMs = new AtomicLong();
+        try (EmptyTopics emptyTopics = new EmptyTopics(
+                brokers.leaderId(),
+                lagging(brokers),
+                brokers.leader,
+                (broker, api, request, timeout) -> CompletableFuture.failedFuture(new AssertionError(request)),
+                () -> uptimeMs.getAndSet(360_000),
+                MemoryShare.EMPTY_TOPICS::bytes,
+                dir,
+                true)) {
+            TwoBrokers.WAIT.until(() -> {
+                emptyTopics.poll();
+                return done.getAsBoolean();
+            });
+        }
     }
 }
