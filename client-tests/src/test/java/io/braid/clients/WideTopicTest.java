@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerBuilder;
+import io.braid.client.consumer.ConsumerInterceptor;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.PartitionSet;
@@ -21,6 +22,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -131,6 +134,38 @@ class WideTopicTest extends ConsumerFixture {
 
     private double surveys() {
         return meters.get("braid.consumer.scan.surveys").counter().count();
+    }
+
+    @Test
+    void groupThatCatchesUpDoesNotCommitEveryPass() throws Exception {
+        int passes = 8;
+        createAndFill(topic, WIDE, 0);
+        for (int pass = 0; pass < passes; pass++) {
+            fill(topic, WIDE, 0, WIDE, CompressionCodec.NONE);
+        }
+        AtomicInteger written = new AtomicInteger();
+        Set<TopicPartition> finished = ConcurrentHashMap.newKeySet();
+        var counting = member().autoCommitInterval(Duration.ofMillis(1))
+                .fetchMaxBytes(64 << 10)
+                .prefetchBytes(256 << 10)
+                .interceptor(new ConsumerInterceptor<>() {
+                    @Override
+                    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+                        written.addAndGet(offsets.size());
+                        offsets.forEach((partition, at) -> {
+                            if (at.offset() == passes) {
+                                finished.add(partition);
+                            }
+                        });
+                    }
+                });
+        try (var consumer = subscribed(counting)) {
+            List<String> read = new ArrayList<>();
+            pollUntil(consumer, read, () -> finished.size() == WIDE);
+
+            assertThat(read).hasSize(passes * WIDE);
+            assertThat(written).hasValueLessThan(2 * WIDE);
+        }
     }
 
     @Test

@@ -12,6 +12,14 @@ import org.slf4j.LoggerFactory;
 final class AutoCommit {
     private static final Logger log = LoggerFactory.getLogger(AutoCommit.class);
 
+    /** Offsets that change faster than this cost a noticeable part of the speed at which a scan reads. */
+    private static final long NS_PER_OFFSET = 100_000;
+
+    private static final int FEW_OFFSETS = 256;
+
+    /** Limits the work that a crash repeats while commits are deferred. */
+    private static final long MAX_INTERVAL_NS = 60_000_000_000L;
+
     private final Commits commits;
     private final long intervalNs;
     private volatile boolean enabled;
@@ -38,7 +46,7 @@ final class AutoCommit {
                     + intervalNs; // A million offsets take seconds, so the interval starts when they are committed.
             return;
         }
-        if (!enabled || (started && nowNs - nextNs < 0 && !commits.scanned.isUrgent())) {
+        if (!enabled || (started && !isDue(nowNs) && !commits.scanned.isUrgent())) {
             return;
         }
         if (started) {
@@ -50,5 +58,13 @@ final class AutoCommit {
         }
         started = true;
         nextNs = nowNs + intervalNs;
+    }
+
+    /** A scan that is catching up passes the same partitions again and again, so one later commit replaces many. */
+    private boolean isDue(long nowNs) {
+        long overdueNs = nowNs - nextNs;
+        return overdueNs >= 0
+                && (overdueNs >= MAX_INTERVAL_NS - intervalNs
+                        || commits.changedWhileBehind() <= Math.max(FEW_OFFSETS, intervalNs / NS_PER_OFFSET));
     }
 }

@@ -126,6 +126,14 @@ final class Commits implements FetchLoop.CommittedSource {
         return taken;
     }
 
+    /** Returns the number of uncommitted positions in the topics whose scans are catching up. */
+    long changedWhileBehind() {
+        return shared.get(fetcher -> fetcher.scans().topics().stream()
+                .filter(topic -> topic.scans.stream().anyMatch(Scan::isCatchingUp))
+                .mapToLong(topic -> topic.progress.changed())
+                .sum());
+    }
+
     /** Rewinds all partitions to their committed offsets. */
     void seekToCommitted() {
         long nowNs = System.nanoTime();

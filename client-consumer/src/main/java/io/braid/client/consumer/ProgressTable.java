@@ -60,6 +60,11 @@ final class ProgressTable {
         return size;
     }
 
+    /** Returns an upper bound on the size of the next commit. */
+    int changed() {
+        return dirty.size();
+    }
+
     boolean contains(int partition) {
         return words[find(partition)] != 0;
     }

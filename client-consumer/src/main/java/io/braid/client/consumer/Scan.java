@@ -68,6 +68,16 @@ final class Scan {
         return stage == Stage.RUNNING && holds == 0;
     }
 
+    /** Returns whether the last response of an available shard did not reach its end. */
+    boolean isCatchingUp() {
+        return mayFetch()
+                && cursors.values().stream()
+                        .anyMatch(cursor -> cursor.respondedSerial > 0
+                                && cursor.failures == 0
+                                && !cursor.abandoned
+                                && !cursor.isCaughtUp());
+    }
+
     /** Returns whether the start of every partition is known. */
     boolean isLocated() {
         for (ScanCursor cursor : cursors.values()) {
