@@ -110,10 +110,17 @@ final class KeySearch {
                     && partition >= 0
                     && partition < plan.topic().partitionCount()
                     && shardsById.containsKey(plan.topic().shardOf(partition))
+                    && mayBeOvertaken(partition)
                     && !found.contains(partition)) {
                 found.add(partition);
             }
         }
+    }
+
+    private boolean mayBeOvertaken(int partition) {
+        PartitionRead read = partitions.get(partition);
+        return read == null
+                || request.position().get(partition) < read.snapshot().logStartOffset();
     }
 
     /** Returns the results of the first keys, and at least of one. */

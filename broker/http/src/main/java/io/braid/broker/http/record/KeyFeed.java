@@ -63,7 +63,8 @@ final class KeyFeed implements EventFeed {
 
     private CompletableFuture<EventChunk> fetch(LongConsumer charge) {
         if (byOffset == null) {
-            byOffset = new PartitionFeed(source, query, decoder, scan.positions());
+            byOffset = new PartitionFeed(
+                    source, query, decoder, scan.positions(), reported.isEmpty() ? scan.warnings() : Set.of());
         }
         return byOffset.next(charge);
     }

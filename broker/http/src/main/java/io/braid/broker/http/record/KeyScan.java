@@ -5,6 +5,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ final class KeyScan {
     private boolean fromStart;
     private boolean exhausted;
     private boolean pending;
+    private boolean overtaken;
     private long scannedBytes;
     private long scannedRecords;
 
@@ -73,6 +75,8 @@ final class KeyScan {
                 scan.next.putAll(range.from());
                 scan.ends.putAll(range.ends());
                 scan.fromStart = range.fromStart();
+                scan.overtaken =
+                        !ScanWarning.ofClamping(start.positions(), range.from()).isEmpty();
                 return scan;
             });
         }
@@ -103,6 +107,11 @@ final class KeyScan {
 
     private void consume(Found found, Predicate<StoredRecord> sink) {
         KeyPage page = found.page();
+        // The first step in a single partition may start at offset 0 without a cursor.
+        overtaken |= page.overtaken()
+                && (query.scans()
+                        || !ends.isEmpty()
+                        || !query.start().positions().isEmpty());
         if (fromMs != KeyQuery.NO_TIME) {
             fromMs = KeyQuery.NO_TIME;
             next.putAll(found.positionAfter(0, false));
@@ -176,12 +185,23 @@ final class KeyScan {
     }
 
     Set<ScanWarning> warnings() {
-        return query.scans() && exhausted && pending ? Set.of(ScanWarning.OPEN_TRANSACTION) : Set.of();
+        Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
+        if (query.scans() && exhausted && pending) {
+            warnings.add(ScanWarning.OPEN_TRANSACTION);
+        }
+        if (overtaken) {
+            warnings.add(ScanWarning.RECORDS_DELETED);
+        }
+        return warnings;
     }
 
     RecordPage.Coverage coverage() {
         Set<ScanWarning> warnings = warnings();
         return new RecordPage.Coverage(
-                scannedBytes, scannedRecords, fromStart, isDone() && warnings.isEmpty(), warnings);
+                scannedBytes,
+                scannedRecords,
+                fromStart,
+                isDone() && !warnings.contains(ScanWarning.OPEN_TRANSACTION),
+                warnings);
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -20,17 +21,29 @@ final class PartitionFeed implements EventFeed {
     private final Map<Integer, Long> positions;
     private boolean outOfRange;
     private int rounds;
+    private Set<ScanWarning> unsent;
 
-    PartitionFeed(RecordSource source, RecordQuery query, RecordDecoder decoder, Map<Integer, Long> positions) {
+    PartitionFeed(
+            RecordSource source,
+            RecordQuery query,
+            RecordDecoder decoder,
+            Map<Integer, Long> positions,
+            Set<ScanWarning> warnings) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
         this.positions = new TreeMap<>(positions);
+        this.unsent = warnings;
     }
 
     static CompletableFuture<EventFeed> open(RecordSource source, RecordQuery query, RecordDecoder decoder) {
         return RecordReading.range(source, query.start(), query.partitions())
-                .thenApply(range -> new PartitionFeed(source, query, decoder, range.from()));
+                .thenApply(range -> new PartitionFeed(
+                        source,
+                        query,
+                        decoder,
+                        range.from(),
+                        ScanWarning.ofClamping(query.start().positions(), range.from())));
     }
 
     @Override
@@ -40,12 +53,18 @@ final class PartitionFeed implements EventFeed {
 
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
-        CompletableFuture<Void> ready = outOfRange
-                ? source.clamp(positions).thenRun(() -> outOfRange = false)
-                : CompletableFuture.completedFuture(null);
-        return ready.thenCompose(done -> source.fetch(positions, FETCH_BYTES, MAX_WAIT_MS))
+        CompletableFuture<Void> ready = outOfRange ? clamp() : CompletableFuture.completedFuture(null);
+        return ready.thenCompose(done -> source.fetch(positions, FETCH_BYTES, unsent.isEmpty() ? MAX_WAIT_MS : 0))
                 .thenCompose(all -> decoder.prepare(all, positions, charge))
                 .thenApply(all -> encodeWithinBudget(all, charge));
+    }
+
+    private CompletableFuture<Void> clamp() {
+        Map<Integer, Long> before = Map.copyOf(positions);
+        return source.clamp(positions).thenRun(() -> {
+            outOfRange = false;
+            unsent = ScanWarning.ofClamping(before, positions);
+        });
     }
 
     private EventChunk encodeWithinBudget(List<Fetched> all, LongConsumer charge) {
@@ -53,6 +72,7 @@ final class PartitionFeed implements EventFeed {
         EventChunk chunk = encode(all);
         try {
             charge.accept(chunk.size());
+            unsent = Set.of();
         } catch (HttpError e) {
             positions.putAll(before);
             throw e;
@@ -62,6 +82,9 @@ final class PartitionFeed implements EventFeed {
 
     private EventChunk encode(List<Fetched> all) {
         EventChunk chunk = new EventChunk(query);
+        if (!unsent.isEmpty()) {
+            chunk.addWarnings(Positions.text(positions), unsent);
+        }
         Errors problem = Errors.NONE;
         boolean moved = false;
         List<Fetched> inTurn = new ArrayList<>(all);

@@ -55,11 +55,7 @@ final class RecordReading {
         RecordReading reading = new RecordReading(source, query, decoder);
         return range(source, query.start(), query.partitions()).thenCompose(range -> {
             reading.fromStart = range.fromStart();
-            query.start().positions().forEach((partition, offset) -> {
-                if (offset < range.from().getOrDefault(partition, 0L)) {
-                    reading.warnings = Set.of(ScanWarning.RECORDS_DELETED);
-                }
-            });
+            reading.warnings = ScanWarning.ofClamping(query.start().positions(), range.from());
             reading.merge = new RecordMerge(range.from(), range.ends());
             return reading.step();
         });

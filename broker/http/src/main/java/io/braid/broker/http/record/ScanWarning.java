@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 
 /** A reason why a scan has not returned every record exactly once. The names are part of the API. */
@@ -19,6 +20,13 @@ enum ScanWarning {
 
     ScanWarning(String message) {
         this.message = message;
+    }
+
+    /** Returns the warnings for a cursor whose offsets were moved into the available ranges. */
+    static Set<ScanWarning> ofClamping(Map<Integer, Long> requested, Map<Integer, Long> actual) {
+        return requested.entrySet().stream().anyMatch(at -> at.getValue() < actual.getOrDefault(at.getKey(), 0L))
+                ? Set.of(RECORDS_DELETED)
+                : Set.of();
     }
 
     static void write(JsonGenerator out, Set<ScanWarning> warnings) throws IOException {

@@ -10,6 +10,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -486,11 +487,22 @@ class HttpKeysTest {
         String history = topic + "/keys/a?from=";
         String behind = ok(http.get(history + "earliest&limit=1")).get("cursor").asText();
         String current = ok(http.get(history + "earliest")).get("cursor").asText();
+        String filtered = topic + "/records?key=a&from=";
+        String stale = filtered
+                + ok(http.get(filtered + "earliest&limit=1")).get("cursor").asText();
         ok(http.send("DELETE", topic + "/records?before=latest", ""));
 
         JsonNode page = ok(http.get(history + behind));
 
         assertThat(page.path("overtaken").asBoolean()).isTrue();
+        assertThat(ok(http.get(filtered + "earliest")).has("warnings")).isFalse();
+        assertThat(ok(http.get(stale)).findValuesAsText("code")).containsExactly("RECORDS_DELETED");
+        var follow = http.request(stale, "accept", "text/event-stream").build();
+        try (var lines =
+                http.client().send(follow, HttpResponse.BodyHandlers.ofLines()).body()) {
+            assertThat(lines.limit(12).anyMatch(line -> line.contains("RECORDS_DELETED")))
+                    .isTrue();
+        }
         for (String from : List.of("earliest", current, page.get("cursor").asText())) {
             assertThat(ok(http.get(history + from)).has("overtaken")).as(from).isFalse();
         }
