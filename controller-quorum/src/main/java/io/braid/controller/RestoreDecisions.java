@@ -80,7 +80,7 @@ public final class RestoreDecisions {
      * Rejects the deletion of a staged topic whose records a new topic needs. Also protects the new topics during the swap,
      * because a repeated swap would create them again with the same ids.
      */
-    static Optional<CommandResult.Item> rejectIfNeeded(TopicImage topic, ClusterImage image) {
+    public static Optional<CommandResult.Item> rejectIfNeeded(TopicImage topic, ClusterImage image) {
         return image.restores().running().stream()
                 .filter(restore -> restore.isReplacing() && restore.created(topic))
                 .filter(restore -> restore.phase() == Restore.Phase.SWAPPING

@@ -136,6 +136,7 @@ public class FrameReadable implements Readable {
         checkPlainLength(size);
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
                 || tag == KeyCondition.TAG
+                || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)

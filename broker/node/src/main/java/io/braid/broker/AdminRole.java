@@ -23,6 +23,7 @@ import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.ViewIssues;
 import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.shard.ConditionalDeletions;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.topic.LogDirs;
 import io.braid.broker.transaction.api.CoordinatedProducers;
@@ -62,6 +63,7 @@ final class AdminRole implements Component {
                         node.shards()::acceptsWrites,
                         authorizer,
                         logDirs,
+                        new ConditionalDeletions(node.shards(), metadata::image, metadata::submit)::delete,
                         metadata::quorum,
                         new InitProducerIdHandler(
                                 authorizer,

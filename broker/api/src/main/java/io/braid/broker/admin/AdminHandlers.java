@@ -58,6 +58,7 @@ public record AdminHandlers(
         ShardReadiness readiness,
         Authorizer authorizer,
         LogDirs logDirs,
+        DeleteTopicsHandler.Conditional deletions,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
         InitProducerIdHandler producers,
         Executor background) {
@@ -119,7 +120,7 @@ public record AdminHandlers(
                 .kafka(ApiKeys.CREATE_TOPICS, new CreateTopicsHandler(metadata, authorizer, creator, background))
                 .kafka(
                         ApiKeys.DELETE_TOPICS,
-                        new DeleteTopicsHandler(metadata, authorizer, topics.deleteEnabled(), background))
+                        new DeleteTopicsHandler(metadata, deletions, authorizer, topics.deleteEnabled(), background))
                 .kafka(
                         ApiKeys.CREATE_PARTITIONS,
                         new CreatePartitionsHandler(metadata, authorizer, topics.maxPartitions(), policy, background))

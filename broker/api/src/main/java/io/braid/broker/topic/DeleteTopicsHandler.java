@@ -11,11 +11,13 @@ import io.braid.controller.Command.TopicRef;
 import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.DeletionCondition;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
@@ -36,7 +38,13 @@ public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopics
     private static final short FIRST_VERSION_WITH_DISABLED_ERROR = 3;
     private static final short FIRST_VERSION_WITH_IDS = 6;
 
+    /** Deletes a topic under a {@link DeletionCondition}. */
+    public interface Conditional {
+        CompletableFuture<CommandResult> delete(Uuid topicId, long endOffset);
+    }
+
     private final MetadataSource metadata;
+    private final Conditional conditional;
     private final Authorizer authorizer;
     private final boolean enabled;
     private final Executor background;
@@ -45,8 +53,14 @@ public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopics
      * @param enabled {@code delete.topic.enable}
      * @param background builds the responses
      */
-    public DeleteTopicsHandler(MetadataSource metadata, Authorizer authorizer, boolean enabled, Executor background) {
+    public DeleteTopicsHandler(
+            MetadataSource metadata,
+            Conditional conditional,
+            Authorizer authorizer,
+            boolean enabled,
+            Executor background) {
         this.metadata = metadata;
+        this.conditional = conditional;
         this.authorizer = authorizer;
         this.enabled = enabled;
         this.background = background;
@@ -88,8 +102,14 @@ public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopics
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(response);
         }
-        return Deadline.within(
-                        metadata.runtime(), request.timeoutMs(), metadata.submit(new Command.DeleteTopics(wanted)))
+        OptionalLong endOffset = DeletionCondition.of(request);
+        if (endOffset.isPresent() && wanted.size() > 1) {
+            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
+        }
+        CompletableFuture<CommandResult> deleted = endOffset.isPresent()
+                ? conditional.delete(wanted.get(0).id(), endOffset.getAsLong())
+                : metadata.submit(new Command.DeleteTopics(wanted));
+        return Deadline.within(metadata.runtime(), request.timeoutMs(), deleted)
                 .thenApplyAsync(result -> finished(response, image, wanted, result), background);
     }
 

@@ -89,6 +89,7 @@ public class Fixture implements MetadataSource {
                             (shard, epoch) -> readiness.acceptsWrites(shard, epoch),
                             new CurrentAuthorizer(),
                             logDirs,
+                            (topicId, endOffset) -> CompletableFuture.failedFuture(new AssertionError(topicId)),
                             () -> CompletableFuture.completedFuture(new QuorumInfo(
                                     1,
                                     3,

@@ -5,10 +5,15 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import io.braid.log.table.PartitionTable;
+import io.braid.protocol.AppendCondition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -34,6 +39,9 @@ final class ClosedTopics {
     private final Map<Uuid, Closed> closed = new HashMap<>();
     /** Abandoned attempts, whose close requests may still arrive. */
     private final Map<Uuid, GivenUp> givenUp = new HashMap<>();
+
+    /** The topics of {@link ConditionalDeletions}. Any thread may remove one. */
+    private Set<Uuid> fenced = ConcurrentHashMap.newKeySet();
 
     ClosedTopics(TransactionParticipant.Host host, ShardStore log, ShardReplica replica) {
         this.host = host;
@@ -92,6 +100,20 @@ final class ClosedTopics {
         return leaderEpoch;
     }
 
+    /** Rejects writes for a topic until a future completes, if its only partition has an end offset. */
+    Errors fence(TopicImage topic, int leaderEpoch, long endOffset, CompletableFuture<?> until, long nowMs) {
+        host.appendPending(nowMs);
+        if (host.leaderEpoch() != leaderEpoch || !replica.isWritable(topic.id(), topic.storedAs(0))) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
+        int row = replica.find(topic.id(), topic.storedAs(0));
+        if ((row < 0 ? 0 : log.partitions().nextOffset(row)) != endOffset || !fenced.add(topic.id())) {
+            return AppendCondition.CONFLICT;
+        }
+        var unused = until.thenRun(() -> fenced.remove(topic.id()));
+        return Errors.NONE;
+    }
+
     /** Accepts writes again for a topic that the owner keeps. The owner's close request may still arrive later. */
     void open(Uuid topic, DeletionOwner decider, long nowMs) {
         Closed now = closed.get(topic);
@@ -119,6 +141,7 @@ final class ClosedTopics {
     void inherit(ClosedTopics previous) {
         closed.putAll(previous.closed);
         givenUp.putAll(previous.givenUp);
+        fenced = previous.fenced;
     }
 
     /** Returns whether there is nothing to sweep. */
@@ -128,7 +151,7 @@ final class ClosedTopics {
 
     /** Adds the batches that may be appended to {@code welcome}, and rejects the others with a retriable error. */
     void admit(List<PartitionAppend> appends, List<PartitionAppend> welcome) {
-        if (closed.isEmpty()) {
+        if (closed.isEmpty() && fenced.isEmpty()) {
             welcome.addAll(appends);
             return;
         }
@@ -138,6 +161,8 @@ final class ClosedTopics {
                         append,
                         Errors.UNKNOWN_TOPIC_OR_PARTITION,
                         "the topic is being deleted because it has been empty for longer than its prefix rule allows");
+            } else if (fenced.contains(append.topicId())) {
+                replica.reject(append, Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic is being deleted");
             } else {
                 welcome.add(append);
             }

@@ -10,11 +10,18 @@ import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.broker.operations.DeletionEstimates.Sample;
+import io.braid.broker.operations.RequestSender;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.AppendCondition;
+import io.braid.protocol.DeletionCondition;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -123,8 +130,8 @@ final class TopicChanges {
         });
     }
 
-    /** Checks the preconditions against the topic id and, with one partition, the ETag of its end offset. */
-    static CompletableFuture<Void> checkPreconditions(Call call, TopicImage topic) {
+    /** Checks the preconditions against the topic id and, with one partition, the end offset. Returns that offset if it matters. */
+    static CompletableFuture<OptionalLong> checkPreconditions(Call call, TopicImage topic) {
         Preconditions conditions = call.preconditions();
         String id = topic.id().toString();
         boolean needsEnd = topic.partitionCount() == 1
@@ -132,16 +139,18 @@ final class TopicChanges {
                                 conditions.requiredTags().orElse(List.of()).stream(),
                                 conditions.excludedTags().stream())
                         .anyMatch(tag -> !tag.equals(id));
-        CompletableFuture<List<String>> tags = needsEnd
+        CompletableFuture<OptionalLong> checked = needsEnd
                 ? new RecordSource(call.client(), topic)
                         .offsets(List.of(0), RecordSource.LATEST)
-                        .thenApply(ends -> List.of(id, ends.get(0) + "@" + id))
-                : CompletableFuture.completedFuture(List.of(id));
-        return tags.thenAccept(current -> {
+                        .thenApply(ends -> OptionalLong.of(ends.get(0)))
+                : CompletableFuture.completedFuture(OptionalLong.empty());
+        return checked.thenApply(end -> {
+            List<String> current = end.isPresent() ? List.of(id, end.getAsLong() + "@" + id) : List.of(id);
             if (!conditions.holdFor(current)) {
                 throw HttpError.preconditionFailed("precondition failed for topic " + topic.name() + ", which matches "
                         + String.join(" and ", current));
             }
+            return end;
         });
     }
 
@@ -183,24 +192,49 @@ final class TopicChanges {
     CompletableFuture<Response> delete(Call call) {
         String name = call.path("topic");
         if (call.preconditions().isEmpty()) {
-            return delete(call, new DeleteTopicState().setName(name));
+            return delete(call.client(), request(new DeleteTopicState().setName(name)));
         }
         TopicImage topic = cluster.topic(call);
         if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.DELETE)) {
             cluster.authorize(call, AclOperation.DELETE, name);
         }
-        return checkPreconditions(call, topic)
-                .thenCompose(passed ->
-                        delete(call, new DeleteTopicState().setName(null).setTopicId(topic.id())));
+        return checkPreconditions(call, topic).thenCompose(end -> deleteAt(call, topic, end));
     }
 
-    private static CompletableFuture<Response> delete(Call call, DeleteTopicState topic) {
+    /** Lets the leader check the end offset again. Deleting a view or a mirror's copy loses no record. */
+    private CompletableFuture<Response> deleteAt(Call call, TopicImage topic, OptionalLong end) {
         DeleteTopicsRequestData request =
-                new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
-        return call.client()
-                .request(request, DELETE_VERSION, DeleteTopicsResponseData.class)
+                request(new DeleteTopicState().setName(null).setTopicId(topic.id()));
+        ClusterImage image = cluster.image();
+        if (end.isEmpty()
+                || topic.isView()
+                || topic.isMirrored()
+                || image.metadataVersion() < MetadataVersion.CONDITIONAL_DELETIONS) {
+            return delete(call.client(), request);
+        }
+        int leader = image.shardOf(topic, 0).leader();
+        if (leader == ShardImage.NO_LEADER) {
+            throw HttpError.of(Errors.LEADER_NOT_AVAILABLE);
+        }
+        DeletionCondition.addTo(request, end.getAsLong());
+        return delete(call.client().broker(leader), request).thenCompose(response -> cluster.metadata()
+                .awaitImage(later -> !later.hasTopic(topic.id()), TIMEOUT_MS)
+                .thenApply(later -> response));
+    }
+
+    private static DeleteTopicsRequestData request(DeleteTopicState topic) {
+        return new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
+    }
+
+    private static CompletableFuture<Response> delete(RequestSender broker, DeleteTopicsRequestData request) {
+        return broker.request(request, DELETE_VERSION, DeleteTopicsResponseData.class)
                 .thenApply(response -> {
-                    response.responses().forEach(result -> HttpError.check(result.errorCode(), result.errorMessage()));
+                    response.responses().forEach(result -> {
+                        if (result.errorCode() == AppendCondition.CONFLICT.code()) {
+                            throw HttpError.preconditionFailed(result.errorMessage());
+                        }
+                        HttpError.check(result.errorCode(), result.errorMessage());
+                    });
                     return Response.empty(HttpResponseStatus.NO_CONTENT);
                 });
     }

@@ -51,9 +51,10 @@ final class TrimRoute {
             throw HttpError.invalid("before=" + before + " is an offset in a single partition, but topic "
                     + topic.name() + " has several; select one with partition=");
         }
-        return TopicChanges.checkPreconditions(call, topic)
-                .thenCompose(passed ->
-                        OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before))
+        // In this order, a record that arrives after the check follows the offsets, and is kept.
+        return OffsetSpec.resolve(new RecordSource(call.client(), topic), partitions, "before", before)
+                .thenCompose(
+                        offsets -> TopicChanges.checkPreconditions(call, topic).thenApply(end -> offsets))
                 .thenCompose(offsets -> DryRun.isRequested(call)
                         ? estimate(call, topic.name(), offsets)
                         : new PartitionOperations(call.client())

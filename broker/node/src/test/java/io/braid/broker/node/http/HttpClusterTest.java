@@ -4,15 +4,22 @@ import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.node.RawConnection;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import io.braid.protocol.AppendCondition;
+import io.braid.protocol.DeletionCondition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +55,32 @@ class HttpClusterTest {
         assertThat(nodes.get(2).get("/v1/queues").text()).contains("\"partitions\":" + PARTITIONS + ",\"backlog\":0,");
         assertThat(nodes.get(1).send("DELETE", queue, "").status()).isEqualTo(204);
         assertThat(nodes.get(0).get("/v1/queues").json().get("queues")).isEmpty();
+    }
+
+    /** Deletes a topic at its end offset, through a node that does not lead it. */
+    private static void deleteConditionally(TestCluster<TestNode> cluster, List<TestHttpClient> nodes)
+            throws Exception {
+        cluster.createTopic("ended", 1, Map.of());
+        cluster.awaitInSync("ended", 3);
+        cluster.awaitLatestMetadata();
+        TestHttpClient node = nodes.get(cluster.leader("ended") % 3);
+        node.post("/v1/topics/ended/records", "{'value': 1}");
+        DeleteTopicsRequestData outdated = new DeleteTopicsRequestData()
+                .setTimeoutMs(30_000)
+                .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState()
+                        .setTopicId(Uuid.fromString(
+                                node.get("/v1/topics/ended").json().get("id").asText()))));
+        DeletionCondition.addTo(outdated, 0);
+        try (RawConnection leader =
+                new RawConnection(cluster.node(cluster.leader("ended")).port())) {
+            DeleteTopicsResponseData rejected = leader.call(ApiKeys.DELETE_TOPICS, 6, outdated);
+            assertThat(rejected.responses().iterator().next().errorCode()).isEqualTo(AppendCondition.CONFLICT.code());
+        }
+
+        Reply deleted = node.send("DELETE", "/v1/topics/ended", "", "if-match", "1");
+
+        assertThat(deleted.status()).as(deleted.text()).isEqualTo(204);
+        assertThat(node.get("/v1/topics/ended").status()).isEqualTo(404);
     }
 
     /** Appends to a key through each node in turn, and reads a key that is in every partition. */
@@ -118,6 +151,7 @@ class HttpClusterTest {
 
             checkViewOfOwnRecords(cluster, nodes);
             useKeys(cluster, nodes);
+            deleteConditionally(cluster, nodes);
 
             int removed = cluster.leader("t");
             TestHttpClient left = nodes.get(removed % 3);
