@@ -14,6 +14,7 @@ import io.braid.broker.metadata.DirectBrokersHandler;
 import io.braid.broker.metadata.WatchHandler;
 import io.braid.broker.metrics.HealthChecks;
 import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.SecurityGaps;
 import io.braid.broker.mirror.feed.FeedHandlers;
 import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.operate.DescribeBalancerHandler;
@@ -85,6 +86,7 @@ final class AdminRole implements Component {
                         () -> Stream.of(
                                         health.issues(),
                                         controllerCertificates(),
+                                        new SecurityGaps(node.config(), metadata::image).issues(),
                                         ViewIssues.of(metadata.image()),
                                         RestoreIssues.of(metadata.image(), node.id()))
                                 .flatMap(List::stream)
