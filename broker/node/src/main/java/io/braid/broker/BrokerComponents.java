@@ -263,7 +263,10 @@ record BrokerComponents(
     }
 
     private static void addMaintenance(BrokerContext node, Lifecycle list) {
-        list.add(new ShardRecovery(node.id(), node.metadata(), node.shards().replication(), node.peers()));
+        ShardRecovery recovery =
+                new ShardRecovery(node.id(), node.metadata(), node.shards().replication(), node.peers());
+        node.metrics().state().bindRecovery(recovery::missingLogElections);
+        list.add(recovery);
         list.add(new ExpiredTokens(node.id(), node.metadata(), node.values()));
         list.add(new LoadReporter(node));
         long balanceIntervalMs = node.config().quorum().balanceIntervalMs();

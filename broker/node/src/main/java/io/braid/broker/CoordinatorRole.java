@@ -62,7 +62,10 @@ final class CoordinatorRole implements Component {
                 new ServerAssignedProtocol(ConsumerGroupConfig.of(node.values(), node.id())),
                 StreamsGroupConfig.of(node.values(), node.id()));
         queueState = new QueueStateTopic(node.metadata(), node.internalPools());
-        held = new ShardTransactions(node.shards(), node::minInSyncReplicas);
+        CommitDurability durability =
+                new CommitDurability(node.metadata()::image, node::minInSyncReplicas, node.runtime()::monotonicMs);
+        node.metrics().transactions().bindShortfall(durability::shortfall);
+        held = new ShardTransactions(node.shards(), durability::onMarker);
         groups = createGroups(ofPeers);
         transactions = createTransactions();
         groupHandlers = new GroupHandlers(

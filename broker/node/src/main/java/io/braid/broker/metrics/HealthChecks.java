@@ -289,6 +289,13 @@ public final class HealthChecks {
                         "the broker found corrupt log entries in the last hour, which indicates faulty hardware",
                         "find event=log_damaged in the broker's log, and replace the disk");
             }
+            if (increase(Metric.MISSING_LOG_ELECTIONS, HOUR_MS) > 0) {
+                report(
+                        Alert.ELECTED_WITHOUT_LOG,
+                        broker,
+                        "a shard continued without the directory of its last in-sync replica, and lacks any records that only that replica had",
+                        "find the shard with event=recovery_election, and copy the missing disk before you mount it again");
+            }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(
                         Alert.UNSYNCED_TAIL_LOST,
@@ -367,6 +374,13 @@ public final class HealthChecks {
         }
 
         void coordinators() {
+            if (meters.sum(Metric.TRANSACTION_SHORTFALL) > 0) {
+                report(
+                        Alert.COMMITS_UNDER_REPLICATED,
+                        broker,
+                        "commits of transactions require fewer in-sync replicas than their records, so lost disks can abort an acknowledged transaction",
+                        "give __transaction_state the highest min.insync.replicas of your transactional topics, and at least as many replicas");
+            }
             double unloaded = meters.sum(Metric.COORDINATOR_UNLOADED);
             if (unloaded > 0) {
                 report(

@@ -431,6 +431,11 @@ enum Metric {
             Kind.COUNTER,
             "rebuilds",
             "The number of times that a shard was reopened to rebuild corrupt state from its log."),
+    MISSING_LOG_ELECTIONS(
+            "braid.shard.missing.log.elections",
+            Kind.COUNTER,
+            "elections",
+            "The number of elections that this broker requested although the directory of the last in-sync replica was missing."),
     SHARD_DEFECTS(
             "braid.shard.defects",
             Kind.COUNTER,
@@ -485,6 +490,11 @@ enum Metric {
             "s",
             "The age of the oldest transaction that this broker coordinates, or 0 if there is none. A"
                     + " transaction lasts until every shard has ended it."),
+    TRANSACTION_SHORTFALL(
+            "braid.transaction.commit.replica.shortfall",
+            Kind.GAUGE,
+            "replicas",
+            "How many more in-sync replicas a topic with transactions in the last hour requires than their commits do."),
     TRANSACTION_TIMEOUTS(
             "braid.transactions.timed.out",
             Kind.COUNTER,

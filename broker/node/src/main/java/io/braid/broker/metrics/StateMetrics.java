@@ -4,6 +4,7 @@ import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.log.state.StateBudget;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Metrics for the cache of the state on disk, and for the writes that its budget delays or rejects. */
@@ -38,5 +39,10 @@ public final class StateMetrics {
         meters.gauge(Metric.KEY_INDEX_BUILDING, () -> totals.get().building());
         meters.gauge(Metric.KEY_INDEX_BUILD_PERCENT, () -> totals.get().buildPercent());
         meters.gauge(Metric.KEY_INDEX_FAILING, () -> totals.get().failing());
+    }
+
+    /** Registers the meter of log comparisons. Call once. */
+    public void bindRecovery(LongSupplier missingLogElections) {
+        meters.counter(Metric.MISSING_LOG_ELECTIONS, missingLogElections::getAsLong);
     }
 }

@@ -68,6 +68,7 @@ class MetricsPageTest {
         metrics.requests().requestCompleted(CONNECTION, produce, (short) 13, 100, 2_000_000, 3_000_000);
         metrics.traffic().rejected(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
         metrics.log().onAppended(2, 1000, 30);
+        metrics.state().bindRecovery(() -> 0);
         metrics.state().bindKeyIndexes(() -> KeyIndexer.Totals.NONE);
         metrics.state().bind(new StateBudget(1 << 20), new StateCounters(), new OpenTransactionLimit());
         for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {

@@ -31,6 +31,8 @@ public enum Alert {
     OPEN_TRANSACTIONS_NEAR_LIMIT("BraidOpenTransactionsNearLimit", false),
     SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
+    ELECTED_WITHOUT_LOG("BraidElectedWithoutLog", false),
+    COMMITS_UNDER_REPLICATED("BraidCommitsUnderReplicated", false),
     SHARD_DEFECT("BraidShardDefect", false),
     KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),

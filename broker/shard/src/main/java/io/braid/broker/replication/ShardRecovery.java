@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class ShardRecovery implements Component {
     private final PeerCalls peers;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Map<Integer, LogComparison.Outcome> logged = new ConcurrentHashMap<>();
+    private final LongAdder missingLogElections = new LongAdder();
 
     public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers) {
         this.self = self;
@@ -65,6 +67,11 @@ public final class ShardRecovery implements Component {
     @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this::poll);
+    }
+
+    /** Returns the number of elections without the log of the last ISR member, which may have had more records. */
+    public long missingLogElections() {
+        return missingLogElections.sum();
     }
 
     private void poll() {
@@ -108,6 +115,9 @@ public final class ShardRecovery implements Component {
         LogComparison.Outcome outcome = LogComparison.decide(shard, logs);
         if (!outcome.equals(logged.put(shard.id(), outcome))) {
             if (outcome.election().isPresent()) {
+                if (logs.stream().anyMatch(ReplicaLog::isMissing)) {
+                    missingLogElections.increment();
+                }
                 LOG.warn(
                         "event=recovery_election shard={} last_leader={} logs=\"{}\" reason=\"{}\"",
                         shard.id(),

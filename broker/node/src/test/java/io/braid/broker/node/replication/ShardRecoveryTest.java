@@ -1,5 +1,7 @@
 package io.braid.broker.node.replication;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
@@ -42,6 +44,13 @@ class ShardRecoveryTest {
                 Waits.await("node 1 reports that it is in sync")
                         .until(() -> probe.get("/readyz?in-sync").status() == 200);
                 records.check(client);
+                StringBuilder metrics = new StringBuilder();
+                for (int id = 1; id <= 3; id++) {
+                    metrics.append(new TestHttpClient(cluster.node(id).adminAddress())
+                            .get("/metrics")
+                            .text());
+                }
+                assertThat(metrics).containsPattern("braid_shard_missing_log_elections_total[^ ]* [1-9]");
             }
         }
     }
