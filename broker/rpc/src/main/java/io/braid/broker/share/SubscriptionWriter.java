@@ -68,13 +68,12 @@ public final class SubscriptionWriter {
     }
 
     private final MetadataSource metadata;
-    private final Executor afterPause;
+
     /** Has an entry while the user has a command in flight. Guarded by this. */
     private final Map<Principal, Backlog> backlogs = new HashMap<>();
 
     public SubscriptionWriter(MetadataSource metadata) {
         this.metadata = metadata;
-        this.afterPause = metadata.runtime().delayed(1, TimeUnit.SECONDS);
     }
 
     /**
@@ -149,6 +148,7 @@ public final class SubscriptionWriter {
     }
 
     private void send(Principal user, Command command, int attempt) {
+        Executor afterPause = metadata.runtime().delayed(1, TimeUnit.SECONDS);
         var unused = submit(user, command).thenAccept(error -> {
             if (error.isSuccess()) {
                 sendNext(user);
