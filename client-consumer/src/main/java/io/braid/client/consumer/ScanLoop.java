@@ -164,6 +164,11 @@ final class ScanLoop {
                 .thenCompose(response -> {
                     response.error().maybeThrow();
                     parts.metrics.onFetch(System.nanoTime() - sentNs, bytes(response));
+                    for (int i = 0; i < response.results().size(); i++) {
+                        if (response.results().get(i).overtaken()) {
+                            warnOvertaken(call.parts().get(i).scan());
+                        }
+                    }
                     return parts.listener
                             .announce(response)
                             .thenCompose(nothing -> apply(call, response, Map.of(), Map.of()));
@@ -179,6 +184,12 @@ final class ScanLoop {
                             failure != null ? 0 : TimeUnit.MILLISECONDS.toNanos(response.throttleTimeMs()),
                             fetcher -> fetcher.scanFetches().onDone(call));
                 });
+    }
+
+    static void warnOvertaken(Scan scan) {
+        log.warn(
+                "unread records were deleted, continuing with the oldest remaining ones topic={}",
+                scan.topic.assigned.name);
     }
 
     private static long bytes(ScanFetchResponse response) {

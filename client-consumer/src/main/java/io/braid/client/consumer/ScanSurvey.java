@@ -121,6 +121,9 @@ abstract class ScanSurvey {
     CompletableFuture<LocateOffsetsResponse> send(int leader, LocateOffsetsRequest request) {
         return links.send(leader, request, LocateOffsetsResponse.class).thenApply(response -> {
             check(response.error());
+            if (response.overtaken()) {
+                ScanLoop.warnOvertaken(scan);
+            }
             response.positions().forEach(position -> found.merge(position.shard(), position, ScanCheckpoint::earlier));
             return response;
         });

@@ -9,6 +9,7 @@ import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.Shards;
+import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
@@ -89,7 +90,12 @@ public final class FetchHandler implements ApiHandler {
         this.traffic = traffic;
         this.authorizer = authorizer;
         this.quotas = quotas;
-        this.viewConsumers = new ViewConsumers(service.skipped());
+        this.viewConsumers = new ViewConsumers(
+                brokerId,
+                metadata.runtime()::monotonicMs,
+                (view, partition, offset) ->
+                        new LeaderSnapshots(shards, metadata::image).hasRecordsBelow(view, partition, offset, readers),
+                service.skipped());
         metadata.onImage(viewConsumers::onImage);
     }
 
@@ -111,6 +117,11 @@ public final class FetchHandler implements ApiHandler {
     /** Returns the record of readers that have missed records, to which scans also report. */
     public SkippedRecords skipped() {
         return service.skipped();
+    }
+
+    /** Looks for clients that miss the added partitions of views. Does not block. */
+    public void checkViewConsumers() {
+        viewConsumers.poll(service.image());
     }
 
     public FetchLimits limits() {
@@ -304,7 +315,7 @@ public final class FetchHandler implements ApiHandler {
                 found -> {
                     for (FetchPartition p : found) {
                         if (p.source() instanceof ViewSource) {
-                            client.views.onFetched(p.topicId(), ctx.clientId());
+                            client.views.onFetched(p.topicId(), p.key().partition(), p.fetchOffset(), ctx.clientId());
                         }
                     }
                     client.round = null;

@@ -147,6 +147,7 @@ final class OffsetLocator {
                                     "topic=" + topic.name() + " partition="
                                             + (listed == null ? overtaken : listed.partition())));
         }
-        return new LocateOffsetsResponse(Errors.NONE, positions, ends, RangeSet.of(invalid.build()));
+        return new LocateOffsetsResponse(Errors.NONE, positions, ends, RangeSet.of(invalid.build()))
+                .withOvertaken(overtaken >= 0);
     }
 }

@@ -533,7 +533,7 @@ enum Metric {
             Kind.COUNTER,
             "reads",
             "The number of times that a reader of a view or scan missed records"
-                    + " (retention, old_format), or may miss them (added_partitions).",
+                    + " (retention, old_format or added_partitions).",
             "cause"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",

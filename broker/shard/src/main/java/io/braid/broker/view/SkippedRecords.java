@@ -25,8 +25,8 @@ public final class SkippedRecords {
                 "raise the retention or add consumers"),
         OLD_FORMAT("a view omitted records that an early release had stored", "read those topics directly"),
         ADDED_PARTITIONS(
-                "a view gained partitions, which its running consumers miss unless they have a group",
-                "make those consumers read the new partitions from offset 0");
+                "a consumer missed the first records of a partition that was added to its view",
+                "make that consumer read the partition from offset 0");
 
         public final String problem;
         public final String fix;

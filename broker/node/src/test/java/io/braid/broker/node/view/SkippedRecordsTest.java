@@ -127,12 +127,14 @@ class SkippedRecordsTest {
 
             assertThat(read("wide", "earliest").has("warnings")).isFalse();
             assertThat(read("wide", current).has("warnings")).isFalse();
-            scanner.locate(false, new PartitionOffset(0, 2, -1));
+            assertThat(scanner.locate(false, new PartitionOffset(0, 2, -1)).overtaken())
+                    .isFalse();
             assertThat(reports("retention")).isEqualTo(before);
 
             assertThat(read("wide", behind).findValuesAsText("code")).containsExactly("RECORDS_DELETED");
             assertThat(scanPattern(scanner, ofPattern).overtaken()).isTrue();
-            scanner.locate(false, new PartitionOffset(0, 1, -1));
+            assertThat(scanner.locate(false, new PartitionOffset(0, 1, -1)).overtaken())
+                    .isTrue();
             assertThat(reports("retention")).isEqualTo(before + 3);
             assertThat(read("wide", narrow + "&partition=0").findValuesAsText("code"))
                     .containsExactly("RECORDS_DELETED");

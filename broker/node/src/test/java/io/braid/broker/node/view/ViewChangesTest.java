@@ -111,26 +111,46 @@ class ViewChangesTest {
     }
 
     @Test
-    void addedPartitionIsReportedOnlyForAConsumerWithoutAGroup() throws Exception {
-        create("grown.a", 2);
+    void onlyAConsumerThatSkipsTheRecordsOfAnAddedPartitionIsReported() throws Exception {
+        cluster.createTopic("grown.a", 1, UNCOMPACTED);
         createView("grown");
         send("grown.a", "k", "before");
-        TestHttpClient http = new TestHttpClient(cluster.node(2).adminAddress());
-        try (var alone = cluster.node(1).consumer();
-                var member = cluster.node(1).consumer("group.id", "grown")) {
-            for (var consumer : List.of(alone, member)) {
-                consumer.assign(consumer.partitionsFor("grown").stream()
-                        .map(each -> new TopicPartition("grown", each.partition()))
-                        .toList());
+        int leader = cluster.leader("grown.a");
+        TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
+        try (var late = cluster.node(1).consumer("client.id", "late");
+                var complete = cluster.node(1).consumer("client.id", "complete")) {
+            for (var consumer : List.of(late, complete)) {
+                consumer.assign(List.of(new TopicPartition("grown", 0), new TopicPartition("grown", 1)));
                 awaitLong("the consumer reads")
                         .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
             }
+            create("grown.b", leader);
+            send("grown.b", "k", "added");
+            cluster.awaitLatestMetadata();
+            List<TopicPartition> added =
+                    cluster
+                            .admin()
+                            .describeTopics(List.of("grown"))
+                            .allTopicNames()
+                            .get()
+                            .get("grown")
+                            .partitions()
+                            .stream()
+                            .skip(2)
+                            .map(each -> new TopicPartition("grown", each.partition()))
+                            .toList();
+            complete.assign(added);
+            awaitLong("the consumer reads")
+                    .until(() -> !complete.poll(Duration.ofMillis(20)).isEmpty());
 
-            create("grown.b", 1);
+            late.assign(added);
+            late.seekToEnd(added);
 
-            Waits.await("the consumer is reported")
-                    .untilAsserted(() -> assertThat(http.get("/metrics").text())
-                            .containsPattern("braid_fetch_incomplete_total\\S*added_partitions\\S* 1"));
+            Waits.await("the consumer is reported").untilAsserted(() -> {
+                assertThat(late.poll(Duration.ofMillis(20))).isEmpty();
+                assertThat(http.get("/metrics").text())
+                        .containsPattern("braid_fetch_incomplete_total\\S*added_partitions\\S* 1");
+            });
         }
         cluster.admin()
                 .deleteTopics(List.of("grown", "grown.a", "grown.b"))
