@@ -32,6 +32,7 @@ final class Arrivals {
     private final MoveHost host;
     private final MoveEnvironment environment;
     private final Map<CopyKey, Arrival> arrivals = new HashMap<>();
+    private long markedLsn;
 
     Arrivals(MoveHost host, MoveEnvironment environment) {
         this.host = host;
@@ -118,11 +119,8 @@ final class Arrivals {
             } else if (copy.rejection().isEmpty() && chunk.handover().isPresent()) {
                 takeOver(key, arrival, chunk.handover().get(), respond);
             } else if (chunk.flush()) {
-                long lsn = host.replica().commitLsn();
                 host.then(
-                        host.flushed()
-                                .thenCompose(
-                                        flushed -> environment.markArrival(host.shardId(), arrival.leaderEpoch(), lsn)),
+                        flushAndMark(arrival),
                         (done, flushedMs) -> respond.accept(
                                 done.failure() == null && isCurrent(key, arrival)
                                         ? offsets(key, MoveResponse.NOT_READY)
@@ -131,6 +129,13 @@ final class Arrivals {
                 respond.accept(offsets(key, MoveResponse.NOT_READY));
             }
         });
+    }
+
+    private CompletableFuture<Void> flushAndMark(Arrival arrival) {
+        long lsn = host.replica().commitLsn();
+        markedLsn = lsn;
+        return host.flushed()
+                .thenCompose(flushed -> environment.markArrival(host.shardId(), arrival.leaderEpoch(), lsn));
     }
 
     private boolean isCurrent(CopyKey key, Arrival arrival) {
@@ -175,6 +180,10 @@ final class Arrivals {
                             .allMatch(writer -> host.writer(writer.producerId()).equals(Optional.of(writer)));
                     arrivals.put(key, new Arrival(arrival.round(), arrival.leaderEpoch(), ready));
                     respond.accept(offsets(key, ready ? arrival.leaderEpoch() : MoveResponse.NOT_READY));
+                    if (ready && host.replica().commitLsn() > markedLsn) {
+                        // Covers the batches since the copy's fsync. The paused writers do not wait for it.
+                        var unused = flushAndMark(arrival);
+                    }
                 });
     }
 }

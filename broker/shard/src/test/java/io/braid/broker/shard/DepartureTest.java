@@ -52,6 +52,13 @@ class DepartureTest {
         CompletableFuture<MoveResponse> response;
         boolean throttled;
         boolean suspended;
+        long markedLsn;
+
+        @Override
+        public CompletableFuture<Void> markArrival(int shardId, int leaderEpoch, long lsn) {
+            markedLsn = lsn;
+            return CompletableFuture.completedFuture(null);
+        }
 
         @Override
         public ClusterImage image() {
@@ -209,6 +216,28 @@ class DepartureTest {
 
         source.fsync();
         assertThat(responses).extracting(MoveResponse::endOffset).containsExactly(1L);
+    }
+
+    @Test
+    void targetMarksTheLastBatchesWithoutDelayingTheHandover() throws IOException {
+        int copy = PartitionKey.FIRST_MOVED + 1;
+        relocate(Relocation.at(0, 1).movingTo(0, false).begun(copy, 0));
+        var handover = Optional.of(new MoveRequest.Handover(List.of(), new byte[0]));
+        var chunk = new MoveRequest.Chunk(1, 0, 1, 0, 0, 0, surroundings.chunk.batches(), false, handover);
+        List<MoveResponse> responses = new ArrayList<>();
+        source.host
+                .moves()
+                .handle(
+                        new MoveRequest(TOPIC, new Location(0, copy), Optional.of(chunk)),
+                        responses::add,
+                        source.nowMs);
+        source.settle();
+        replicate();
+        assertThat(responses).extracting(MoveResponse::endOffset).containsExactly(1L);
+        assertThat(surroundings.markedLsn).isZero();
+
+        source.fsync();
+        assertThat(surroundings.markedLsn).isEqualTo(source.host.log().nextLsn());
     }
 
     @Test
