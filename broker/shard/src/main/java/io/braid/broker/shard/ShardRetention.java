@@ -154,6 +154,7 @@ final class ShardRetention {
             rows.install();
             advances = limit(slice.advances());
             if (!advances.isEmpty()) {
+                slice.advances().stream().filter(ExpiryMarks::isMark).forEach(advances::add);
                 replica.appendLogStarts(advances, packed, nowMs);
             }
         } catch (LogFullException e) {
@@ -181,15 +182,7 @@ final class ShardRetention {
         List<LogStartAdvance> allowed = new ArrayList<>(wanted.size());
         for (LogStartAdvance one : wanted) {
             int row = log.partitions().find(one.topicIdMsb(), one.topicIdLsb(), one.partition());
-            if (ExpiryMarks.isMark(one)) {
-                // The marks follow the offsets that they describe.
-                if (!allowed.isEmpty()
-                        && (row < 0 || one.newLogStart() > log.partitions().logStartOffset(row))) {
-                    allowed.add(one);
-                }
-                continue;
-            }
-            if (row < 0) {
+            if (row < 0 || ExpiryMarks.isMark(one)) {
                 continue;
             }
             long offset = Math.min(one.newLogStart(), replica.retentionLimit(row));
