@@ -6,6 +6,7 @@ import io.braid.simulation.cluster.World;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The frequencies of the faults and changes in one run. Each seed omits some kinds and multiplies others, because a kind
@@ -26,7 +27,7 @@ final class ActionMix {
     private ActionMix() {}
 
     static boolean isCalm(World world) {
-        return world.random("calm").oneIn(world.has("applications") ? 2 : CALM_RUNS);
+        return world.random("calm").oneIn(world.features().equals(Set.of("applications")) ? 2 : CALM_RUNS);
     }
 
     /** Draws a schedule. Each kind has its own, so omitting a feature or an action does not move the others. */

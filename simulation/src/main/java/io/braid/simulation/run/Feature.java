@@ -28,10 +28,8 @@ import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.topics.RetentionWorkload;
 import io.braid.simulation.topics.TopicWorkload;
 import io.braid.simulation.views.ViewWorkload;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The features that a run combines, in the order in which they start. To add one, write a {@link Workload} and list it here. */
 public enum Feature {
@@ -240,11 +238,6 @@ public enum Feature {
 
     Feature(Function<Cluster, Workload> workload) {
         this.workload = workload;
-    }
-
-    /** Returns the features of {@code all}. It omits {@link #APPLICATIONS}, which finds known faults of Braid's clients. */
-    static List<Feature> passing() {
-        return Stream.of(values()).filter(feature -> feature != APPLICATIONS).toList();
     }
 
     /** Returns the name on the command line. */

@@ -57,12 +57,12 @@ public record Plan(long seed, int steps, List<Feature> features, String bug, Lis
     private static List<Feature> select(String name, SeededRandom random) {
         return switch (name) {
             case "none" -> List.of();
-            case "all" -> Feature.passing();
+            case "all" -> List.of(Feature.values());
             case "some" ->
-                Feature.passing().stream().filter(each -> random.oneIn(3)).toList();
+                Stream.of(Feature.values()).filter(each -> random.oneIn(3)).toList();
             case "mixed" ->
                 random.oneIn(MIXED_WITH_ALL)
-                        ? Feature.passing()
+                        ? List.of(Feature.values())
                         : Stream.generate(() -> random.pick(List.of(Feature.values())))
                                 .distinct()
                                 .limit(random.pick(MIXED_SIZES))
@@ -89,7 +89,7 @@ public record Plan(long seed, int steps, List<Feature> features, String bug, Lis
     }
 
     String replay() {
-        String names = features.equals(Feature.passing())
+        String names = features.equals(List.of(Feature.values()))
                 ? "all"
                 : join(features.stream().map(Feature::option).toList(), "none");
         return "bin/braid simulate "
