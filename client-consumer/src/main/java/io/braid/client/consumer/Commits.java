@@ -1,5 +1,6 @@
 package io.braid.client.consumer;
 
+import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.client.consumer.group.GroupMember;
 import io.braid.client.consumer.group.MemberIdentity;
@@ -113,9 +114,12 @@ final class Commits implements FetchLoop.CommittedSource {
             Map<TopicPartition, OffsetAndMetadata> offsets =
                     positions(fetcher.positions().takeUncommitted(null));
             scanned.take(fetcher.scans(), offsets);
-            return member.signed(as, offsets)
-                    .withTopicIds(
-                            fetcher.ids().of(offsets.keySet()), fetcher.ids().version());
+            return member.signed(
+                    as,
+                    new IdentifiedOffsets(
+                            offsets,
+                            fetcher.ids().of(offsets.keySet()),
+                            fetcher.ids().version()));
         });
         scanned.afterTake();
         if (shared.get(fetcher -> fetcher.positions().takeLost())) {

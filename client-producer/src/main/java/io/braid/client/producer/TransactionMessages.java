@@ -1,5 +1,6 @@
 package io.braid.client.producer;
 
+import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.protocol.MetadataVersionTag;
 import java.util.ArrayList;
@@ -102,7 +103,9 @@ final class TransactionMessages {
                             partition.topic(),
                             name -> version >= FIRST_OFFSETS_WITH_IDS
                                     ? new TxnOffsetCommitRequestTopic()
-                                            .setTopicId(read.topicIds().get(name))
+                                            .setTopicId(IdentifiedOffsets.of(read)
+                                                    .topicIds()
+                                                    .get(name))
                                     : new TxnOffsetCommitRequestTopic().setName(name))
                     .partitions()
                     .add(new TxnOffsetCommitRequestPartition()

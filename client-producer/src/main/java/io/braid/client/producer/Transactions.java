@@ -2,6 +2,7 @@ package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
 import io.braid.client.Coordinator;
+import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.client.network.Failures;
 import java.time.Duration;
@@ -228,8 +229,9 @@ final class Transactions implements BatchScope {
 
     /** Commits the offsets of the topics with ids, or of the other topics. One request cannot have both. */
     private CompletableFuture<Void> commitOffsets(MemberOffsets read, boolean withIds) {
+        IdentifiedOffsets identified = IdentifiedOffsets.of(read);
         List<TopicPartition> partitions = read.offsets().keySet().stream()
-                .filter(partition -> read.topicIds().containsKey(partition.topic()) == withIds)
+                .filter(partition -> identified.topicIds().containsKey(partition.topic()) == withIds)
                 .toList();
         if (partitions.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -239,7 +241,7 @@ final class Transactions implements BatchScope {
         }
         int highest = withIds ? TransactionMessages.FIRST_OFFSETS_WITH_IDS : OFFSETS_VERSIONS;
         Function<ApiMessage, Errors> error = withIds
-                ? response -> TransactionMessages.offsetCommitError(response, read.metadataVersion())
+                ? response -> TransactionMessages.offsetCommitError(response, identified.metadataVersion())
                 : TransactionMessages::offsetCommitError;
         return callsTo(read.groupId())
                 .submit(
