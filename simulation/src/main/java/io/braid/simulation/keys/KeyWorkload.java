@@ -3,6 +3,7 @@ package io.braid.simulation.keys;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyQuery;
@@ -108,6 +109,9 @@ public final class KeyWorkload implements Workload {
     }
 
     private void onExpired(LogStartAdvance advance) {
+        if (ExpiryMarks.isMark(advance)) {
+            return; // A mark is not a partition, and deletes no records.
+        }
         Uuid id = new Uuid(advance.topicIdMsb(), advance.topicIdLsb());
         for (KeyedTopic topic : topics) {
             if (topic.id.equals(id) && topic.name.equals(EXPIRING)) {

@@ -3,6 +3,7 @@ package io.braid.simulation.topics;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
@@ -65,6 +66,9 @@ public final class RetentionWorkload implements Workload {
 
     /** Checks a leader's decision, so that readers are excused only from the records that were in fact deleted. */
     private void onExpired(LogStartAdvance advance, ShardReplica replica) {
+        if (ExpiryMarks.isMark(advance)) {
+            return; // A mark is not a partition, and deletes no records.
+        }
         Uuid id = new Uuid(advance.topicIdMsb(), advance.topicIdLsb());
         world.check(
                 advance.newLogStart() <= replica.lastStableOffset(replica.find(id, advance.partition())),
