@@ -104,7 +104,7 @@ public final class RestoreDecisions {
                 command.replaced().stream().map(Command.TopicRef::of).toList());
         List<MetadataRecord> records = new ArrayList<>(TopicDecisions.delete(deletion, image, topic -> Optional.empty())
                 .records());
-        Decision creation = new TopicCreation(command.create(), image.apply(image.version(), records)).decide();
+        Decision creation = new TopicCreation(command.create(), image.apply(image.version(), records)).decideRestored();
         for (CommandResult.Item item : creation.result().items()) {
             if (!item.ok()) {
                 return failed(item.error(), "the topic " + item.name() + " cannot be created: " + item.message());

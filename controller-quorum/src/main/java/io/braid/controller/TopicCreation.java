@@ -63,6 +63,9 @@ final class TopicCreation {
     /** The mirror state of the new topics, or null for ordinary topics. */
     private TopicMirror mirror;
 
+    /** The stamp of new topics whose ids cannot hold one, or empty. */
+    private Configs stamp = Configs.EMPTY;
+
     TopicCreation(Command.CreateTopics command, ClusterImage image) {
         this.command = command;
         this.image = image;
@@ -77,12 +80,25 @@ final class TopicCreation {
         return decide(topic -> create(stamps ? topic.withId(CreationStamps.stamped(topic.id(), image)) : topic));
     }
 
+    /** Creates the topics of a restore. */
+    Decision decideRestored() {
+        stampWith(image.version() + 1);
+        return decide(this::create);
+    }
+
     /** Creates the topics as copies that a link maintains. */
     Decision decideFor(MirrorLink link, boolean sourceIds) {
         mirror = link.newTopic(sourceIds);
+        stampWith(CreationStamps.ofMirrored(command.topics().size(), image));
         return decide(topic -> MirrorDecisions.mayCreate(link, topic)
                 ? create(topic.withId(mirror.translate(topic.id())))
                 : failed(topic, Errors.POLICY_VIOLATION, MirrorDecisions.notCopied(link, topic.name())));
+    }
+
+    private void stampWith(long version) {
+        if (image.metadataVersion() >= MetadataVersion.GROUP_STARTS) {
+            stamp = CreationStamps.asConfig(version);
+        }
     }
 
     private Decision decide(Function<NewTopic, Item> create) {
@@ -173,6 +189,9 @@ final class TopicCreation {
         idsTaken.add(topic.id());
         Configs configs = CreationStamps.withoutAdditions(
                 mirror == null ? topic.configs() : PlacementEpochs.ofCopy(topic.configs()));
+        if (!stamp.isEmpty() && !topic.internal()) {
+            configs = stamp.over(configs);
+        }
         TopicImage created = new TopicImage(
                         topic.id(), topic.name(), topic.partitionCount(), topic.internal(), at, configs)
                 .withMirror(mirror);

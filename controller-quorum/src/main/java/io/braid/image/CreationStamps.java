@@ -12,13 +12,16 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>A topic's stamp is part of its id, so it costs no memory and topics still share their shapes: the low 62 bits are
  * the stamp XOR a hash of the high 64. Any other id decodes to a number far beyond all versions, and has no stamp. The stamps of
- * added partitions are in {@link #CONFIG}. Stateless.
+ * added partitions are in {@link #CONFIG}, as are the stamps of topics whose ids a link or a restore dictates. Stateless.
  */
 public final class CreationStamps {
     /** Lists the first partition and the stamp of each addition, as in {@code 4:120,8:977}. Clients can neither see nor set it. */
     public static final String CONFIG = "partitions.added";
 
     private static final int MAX_ADDITIONS = 32;
+    private static final int MAX_EXACT_TOPICS = 5_000;
+    private static final int MIN_EXACT_BATCH = 500;
+    private static final int ROUNDING = 1024;
     private static final long MAX_STAMP = 1L << 36;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -44,6 +47,20 @@ public final class CreationStamps {
     private static Uuid withStamp(Uuid id, long stamp) {
         long high = id.getMostSignificantBits();
         return new Uuid(high, Long.MIN_VALUE | (((high * MULTIPLIER) >>> 2) ^ stamp));
+    }
+
+    /**
+     * Returns the stamp for a batch of topics that a link adds to an image. In a large cluster, the stamps of small batches are
+     * rounded up so that their topics share shapes. A later stamp can make a group read more, but never less.
+     */
+    public static long ofMirrored(int topics, ClusterImage image) {
+        boolean exact = topics >= MIN_EXACT_BATCH || image.topicCount() < MAX_EXACT_TOPICS;
+        return exact ? image.version() + 1 : (image.version() / ROUNDING + 1) * ROUNDING;
+    }
+
+    /** Returns the config that stamps all partitions of a new topic. */
+    public static Configs asConfig(long stamp) {
+        return Configs.of(Map.of(CONFIG, "0:" + stamp));
     }
 
     /** Returns the configs of a topic of the image that is about to gain partitions. */

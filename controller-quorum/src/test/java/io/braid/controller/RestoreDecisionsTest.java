@@ -3,6 +3,7 @@ package io.braid.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.Configs;
+import io.braid.image.CreationStamps;
 import io.braid.image.Restore;
 import io.braid.image.Restore.Phase;
 import io.braid.image.RestoreProgress;
@@ -80,6 +81,19 @@ class RestoreDecisionsTest {
     }
 
     @Test
+    void restoredTopicIsNewOnlyForEarlierGroups() {
+        alter(restore, Command.AlterRestore.NEW);
+        long before = controller.image().version();
+
+        controller.apply(new Command.CreateRestoredTopics(1, List.of(), creation(new Uuid(3, 4), 1)));
+
+        var image = controller.image();
+        TopicImage topic = image.topic(new Uuid(3, 4)).orElseThrow();
+        assertThat(CreationStamps.firstAfter(before, topic, image)).isZero();
+        assertThat(CreationStamps.firstAfter(image.version(), topic, image)).isOne();
+    }
+
+    @Test
     void logOfLevel15ReplaysItsEarlyReplacement() {
         LocalController old = new Brokers(1, MetadataVersion.ONLINE_RESTORES).controller();
         old.apply(creation(new Uuid(1, 2), 1));
@@ -87,7 +101,7 @@ class RestoreDecisionsTest {
 
         old.apply(new Command.CreateRestoredTopics(1, List.of(new Uuid(1, 2)), creation(new Uuid(3, 4), 1)));
 
-        assertThat(old.image().hasTopic(new Uuid(3, 4))).isTrue();
+        assertThat(old.image().topic(new Uuid(3, 4)).orElseThrow().configs()).isEmpty();
         assertThat(new Command.AlterRestore(in(restore, Phase.SWAPPING), 1).sinceMetadataVersion())
                 .isEqualTo(MetadataVersion.STAGED_RESTORES);
     }

@@ -10,12 +10,14 @@ import io.braid.broker.topic.TopicDefaults;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.MirrorChange;
 import io.braid.controller.MirrorChange.PartitionFault;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.CreationStamps;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
@@ -156,7 +158,13 @@ public final class TopicDiscovery {
                     || !configs.check(own, own, dynamic).isEmpty()) {
                 return false;
             }
-            views.add(NewTopic.of(randomIds.get(), source.name(), 1, NewTopic.DEFAULT_COUNT, own));
+            Uuid id = randomIds.get();
+            views.add(NewTopic.of(
+                    image.metadataVersion() >= MetadataVersion.GROUP_STARTS ? CreationStamps.blank(id) : id,
+                    source.name(),
+                    1,
+                    NewTopic.DEFAULT_COUNT,
+                    own));
             return true;
         }
 

@@ -7,6 +7,7 @@ import io.braid.controller.ConfigChange;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
+import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,7 @@ class TopicSyncTest {
         cluster.syncTopics();
 
         assertThat(cluster.topic("a.orders").partitionCount()).isEqualTo(5);
-        assertThat(cluster.topic("a.orders").configs())
-                .isEqualTo(Map.of("cleanup.policy", "compact", "segment.ms", "7"));
+        assertThat(configs("a.orders")).isEqualTo(Map.of("cleanup.policy", "compact", "segment.ms", "7"));
         cluster.commands = 0;
         cluster.syncTopics();
         assertThat(cluster.commands).isZero();
@@ -50,7 +50,7 @@ class TopicSyncTest {
         cluster.put("a.old", 1, Map.of(), inherited);
 
         assertThat(cluster.syncTopics()).isEmpty();
-        assertThat(cluster.topic("a.old").configs())
+        assertThat(configs("a.old"))
                 .isEqualTo(Map.of("retention.ms", "-1", "message.timestamp.after.max.ms", "9223372036854775807"));
     }
 
@@ -77,19 +77,19 @@ class TopicSyncTest {
                         note -> assertThat(note).contains("min.insync.replicas=2", "replication factor 1"),
                         note -> assertThat(note).startsWith("setting remote.storage.enable=true: not copied"),
                         note -> assertThat(note).startsWith("setting vendor.placement=x: not copied"));
-        assertThat(cluster.topic("a.tiered").configs()).containsOnlyKeys("flush.ms");
+        assertThat(configs("a.tiered")).containsOnlyKeys("flush.ms");
     }
 
     @Test
     void topicWithUnreadableSettingsKeepsEverythingUntilTheyCanBeRead() {
         cluster.topics.put("a.t", new SourceTopic("a.t", Uuid.ZERO_UUID, 1, Optional.empty()));
         assertThat(cluster.syncTopics()).singleElement().asString().contains("DescribeConfigs");
-        assertThat(cluster.topic("a.t").configs()).containsEntry("retention.ms", "-1");
+        assertThat(configs("a.t")).containsEntry("retention.ms", "-1");
 
         cluster.put("a.t", 1);
 
         assertThat(cluster.syncTopics()).isEmpty();
-        assertThat(cluster.topic("a.t").configs()).isEmpty();
+        assertThat(configs("a.t")).isEmpty();
     }
 
     @Test
@@ -250,14 +250,16 @@ class TopicSyncTest {
         cluster.put("a.x.t", 1, Map.of(), brief);
         cluster.syncTopics();
 
-        assertThat(cluster.topic("a.x.t").configs()).isEmpty();
-        assertThat(cluster.image().settings(cluster.topic("a.x.t"))).isEqualTo(brief);
+        assertThat(configs("a.x.t")).isEmpty();
+        assertThat(CreationStamps.withoutAdditions(cluster.image().settings(cluster.topic("a.x.t"))))
+                .isEqualTo(brief);
         assertThat(cluster.image().settings(cluster.topic("a.local.t"))).isEmpty();
         assertThat(rules.notes().list().stream().map(SyncNote::command))
                 .containsExactly("braid rules set a retention.ms=5", "braid rules set a.local. retention.ms=5");
 
         rules.run(Map.of());
-        assertThat(cluster.image().settings(cluster.topic("a.x.t"))).isEmpty();
+        assertThat(CreationStamps.withoutAdditions(cluster.image().settings(cluster.topic("a.x.t"))))
+                .isEmpty();
     }
 
     @Test
@@ -327,5 +329,9 @@ class TopicSyncTest {
 
     private Optional<String> fault() {
         return cluster.topic("a.t").mirror().orElseThrow().fault(0);
+    }
+
+    private Map<String, String> configs(String topic) {
+        return CreationStamps.withoutAdditions(cluster.topic(topic).configs());
     }
 }
