@@ -111,6 +111,12 @@ class ScannedPatternTest extends ConsumerFixture {
         admin.deleteTopics(List.of(prefix + topic)).all().get();
     }
 
+    private AclBinding denial(int topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, prefix + topic, PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.ALL, AclPermissionType.DENY));
+    }
+
     private TopicPartition at(int topic) {
         return new TopicPartition(prefix + topic, 0);
     }
@@ -292,6 +298,27 @@ class ScannedPatternTest extends ConsumerFixture {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"deny", "delete"})
+    void runningGroupReadsANewTopicAfterLosingAnother(String loss) throws Exception {
+        write(1);
+        try (var consumer = subscribed(member().offsetReset(OffsetReset.latest()))) {
+            expect(consumer);
+            assertThat(scans(consumer)).isTrue();
+            create(100, 101);
+            write(100, 100);
+            if (loss.equals("deny")) {
+                admin.createAcls(List.of(denial(2))).all().get();
+            } else {
+                delete(2);
+            }
+            create(101, 102);
+            write(1, 101);
+            pollUntil(consumer, () -> scans(consumer) == loss.equals("delete"));
+            expect(consumer, "1@1", "100@0", "100@1", "101@0");
+        }
+    }
+
     @Test
     void abortOfTheFirstTransactionReturnsToTheStart() {
         write(1);
@@ -425,9 +452,7 @@ class ScannedPatternTest extends ConsumerFixture {
 
     @Test
     void deniedTopicIsReadOnlyOnceItIsAllowedAgain() throws Exception {
-        var deny = new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, prefix + 1, PatternType.LITERAL),
-                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.ALL, AclPermissionType.DENY));
+        var deny = denial(1);
         write(1, 2);
         admin.createAcls(List.of(deny)).all().get();
         try (var consumer = subscribed(member())) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
  * Decides which assigned partitions are read by scanning their shards, and keeps their {@link Scan}s in step with the
@@ -81,7 +82,10 @@ final class Scans {
 
     /** Queues an error of a topic, to be reported once. */
     void report(ScannedTopic topic, RuntimeException reason) {
-        failures.put(topic.placeholder, reason);
+        // The coordinator replaces a denied pattern with its permitted topics. LostPermissions reports if none remain.
+        if (!(topic instanceof ScannedPattern && reason instanceof TopicAuthorizationException)) {
+            failures.put(topic.placeholder, reason);
+        }
     }
 
     /** Falls back to fetching by offset, or reports the error, if repeating a scan's request would not help. */
