@@ -72,6 +72,7 @@ public final class CoordinatorMemory {
     final AtomicLong active = new AtomicLong();
     final AtomicLong loading = new AtomicLong();
     final AtomicLong queued = new AtomicLong();
+    final AtomicInteger oversized = new AtomicInteger();
     final AtomicInteger unloaded = new AtomicInteger();
 
     /**
@@ -128,6 +129,11 @@ public final class CoordinatorMemory {
     /** Returns the number of partitions that are unavailable because their state does not fit under the ceiling. */
     public int unloadedPartitions() {
         return unloaded.get();
+    }
+
+    /** Returns the number of groups with unassigned partitions because a pattern's matches or an assignment did not fit. */
+    public int oversizedGroups() {
+        return oversized.get();
     }
 
     /** Returns the number of times that a request for more memory was rejected. */

@@ -5,7 +5,9 @@ import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.CoordinatorMemory.Share;
 import io.braid.protocol.invariant.Invariants;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The part of the node's {@link CoordinatorMemory} that one core uses. A request calls {@link #admits} before it adds
@@ -35,6 +37,8 @@ public final class MemoryAccount {
 
     /** Empty until the node reaches the reserve. */
     private final Map<String, Charge> charges = new HashMap<>();
+
+    private final Set<String> oversized = new HashSet<>();
 
     private long bytes;
     private long peakBytes;
@@ -127,6 +131,13 @@ public final class MemoryAccount {
         }
     }
 
+    /** Records whether a group counts among the {@link CoordinatorMemory#oversizedGroups}. */
+    public void setOversized(String groupId, boolean now) {
+        if (now ? oversized.add(groupId) : oversized.remove(groupId)) {
+            memory.oversized.addAndGet(now ? 1 : -1);
+        }
+    }
+
     /** Returns whether the uncommitted records of all coordinators on this node exceed their memory limit. */
     public boolean isQueueFull() {
         return isQueueFullWithout(0);
@@ -199,5 +210,7 @@ public final class MemoryAccount {
         setQueued(0);
         charges.values().forEach(charge -> charge.share.bytes.addAndGet(-charge.bytes));
         charges.clear();
+        memory.oversized.addAndGet(-oversized.size());
+        oversized.clear();
     }
 }

@@ -59,6 +59,11 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     /** Returns whether a member is about to join, in which case the group must be kept even if it is empty. */
     boolean hasPendingMembers();
 
+    /** Returns whether subscribed partitions stay unassigned because a pattern's matches or an assignment did not fit. */
+    default boolean isOversized() {
+        return false;
+    }
+
     /** Returns when the group became empty, in epoch milliseconds. Offset retention starts no earlier than this. */
     long emptySinceMs();
 

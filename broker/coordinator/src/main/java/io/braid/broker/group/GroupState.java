@@ -241,6 +241,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
             long before = groupBytes.getOrDefault(groupId, 0L);
             long now = group == null ? 0 : group.bytes();
             memory.add(groupId, now - before);
+            memory.setOversized(groupId, group != null && group.isOversized());
             if (group == null) {
                 groupBytes.remove(groupId);
                 resumePoints.onGroupRemoved(groupId);

@@ -180,6 +180,38 @@ class GroupMemoryTest {
     }
 
     @Test
+    void runningPatternIsReportedForAsLongAsItsMatchesDoNotFit() {
+        budget(50_000, false);
+        driver.createTopic("p", 1);
+        int epoch = beatForAMinute(
+                heartbeat(Requests.join("m").setSubscribedTopicRegex("p.*")).memberEpoch());
+        assertThat(driver.memory.oversizedGroups()).isZero();
+
+        IntStream.range(0, 400).forEach(i -> driver.createTopic("p" + i, 1));
+        epoch = beatForAMinute(epoch);
+        assertThat(driver.memory.isNearlyFull()).isFalse();
+        assertThat(driver.memory.oversizedGroups()).isOne();
+
+        driver.restart();
+        epoch = beatForAMinute(epoch);
+        assertThat(driver.memory.oversizedGroups()).isOne();
+
+        heartbeat(Requests.beat("m", epoch).setSubscribedTopicRegex("p"));
+        assertThat(driver.memory.oversizedGroups()).isZero();
+    }
+
+    private int beatForAMinute(int firstEpoch) {
+        int epoch = firstEpoch;
+        for (int i = 0; i < 12; i++) {
+            driver.advance(5_000);
+            var response = heartbeat(Requests.beat("m", epoch));
+            assertThat(response.errorCode()).isZero();
+            epoch = response.memberEpoch();
+        }
+        return epoch;
+    }
+
+    @Test
     void resolutionSkipsPatternsOnceTheMatchesExceedTheCeiling() {
         IntStream.range(0, 400).forEach(i -> driver.createTopic("p" + i, 1));
         driver.memories = () -> new CoordinatorMemory(50_000, 50_000, false);
@@ -203,11 +235,13 @@ class GroupMemoryTest {
         }
         driver.advance(2000);
         assertThat(driver.core.groups()).extracting(Group::stateName).containsExactly("Assigning");
+        assertThat(driver.memory.oversizedGroups()).isOne();
         assertThat(driver.memory.usedBytes()).isLessThanOrEqualTo(BUDGET);
 
         IntStream.range(2, 60).forEach(i -> heartbeat(Requests.beat("m" + i, -1)));
         driver.advance(10_000);
         assertThat(driver.core.groups()).extracting(Group::stateName).containsExactly("Reconciling");
+        assertThat(driver.memory.oversizedGroups()).isZero();
     }
 
     @Test

@@ -82,6 +82,9 @@ public abstract class AssignedGroup implements ConsumerGroup {
 
         boolean assigning;
 
+        /** Whether the latest computed assignment did not fit in memory. */
+        boolean assignmentRejected;
+
         /** The principal of the latest join or heartbeat, which is charged for assignment and regex match memory. */
         String user = "";
     }
@@ -260,6 +263,11 @@ public abstract class AssignedGroup implements ConsumerGroup {
     }
 
     /** Returns the topics that at least one member subscribes to by name. */
+    @Override
+    public boolean isOversized() {
+        return transientState().assignmentRejected && epoch != assignmentEpoch;
+    }
+
     @Override
     public Set<String> subscribedNames() {
         return subscriptions.names();

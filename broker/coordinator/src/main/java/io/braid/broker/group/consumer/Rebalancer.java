@@ -135,7 +135,9 @@ public class Rebalancer {
         for (Map.Entry<String, PartitionSet> target : targets.entrySet()) {
             moreBytes += GroupFootprint.of(target.getValue()) - GroupFootprint.of(group.target(target.getKey()));
         }
-        if (!admits(group.footprint().growthOfTargets(moreBytes), true)) {
+        boolean fits = admits(group.footprint().growthOfTargets(moreBytes), true);
+        group.transientState().assignmentRejected = !fits;
+        if (!fits) {
             group.transientState().assignedMs = context.nowMs() + RETRY_ASSIGNMENT_MS;
             return;
         }

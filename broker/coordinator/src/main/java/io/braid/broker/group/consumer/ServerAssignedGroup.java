@@ -90,6 +90,11 @@ final class ServerAssignedGroup extends AssignedGroup {
     }
 
     @Override
+    public boolean isOversized() {
+        return super.isOversized() || !regexState.tooLarge.isEmpty();
+    }
+
+    @Override
     public boolean isDeleted() {
         return super.isDeleted() && regexTopics.isEmpty();
     }
