@@ -8,6 +8,7 @@ import io.braid.log.read.LogOffsets;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
 import io.braid.log.table.PartitionState;
+import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.Uuid;
  * Used by one thread at a time; blocks.
  */
 public final class ExpiryMarks {
-    /** No topic has this id. Its high half is "BRAIDEXP". */
+    /** No topic id has this high half, "BRAIDEXP". The low half is the row of an {@link ExpiryHistory}. */
     public static final Uuid TOPIC = new Uuid(0x4252414944455850L, 0);
 
     /** Finds the selections that include a batch. */
@@ -58,6 +59,9 @@ public final class ExpiryMarks {
     private final Selections selections;
     private final Map<Integer, Expired> last = new TreeMap<>();
 
+    /** The histories that this check has changed since its snapshot. */
+    private final Map<Integer, ExpiryHistory> histories = new TreeMap<>();
+
     ExpiryMarks(PartitionViews views, LogOffsets offsets, Selections selections) {
         this.views = views;
         this.offsets = offsets;
@@ -65,8 +69,11 @@ public final class ExpiryMarks {
     }
 
     public static boolean isMark(LogStartAdvance advance) {
-        return advance.topicIdMsb() == TOPIC.getMostSignificantBits()
-                && advance.topicIdLsb() == TOPIC.getLeastSignificantBits();
+        return advance.topicIdMsb() == TOPIC.getMostSignificantBits();
+    }
+
+    public static boolean isReserved(Uuid topic) {
+        return topic.getMostSignificantBits() == TOPIC.getMostSignificantBits();
     }
 
     /** Notes that a partition's records below an offset have expired. */
@@ -91,12 +98,21 @@ public final class ExpiryMarks {
     }
 
     /** Adds the marks since the last call. Only these batches need an LSN, which may cost a read from the disk. */
-    void drainTo(List<LogStartAdvance> advances) throws IOException {
+    void drainTo(List<LogStartAdvance> advances, TableReader partitions) throws IOException {
         for (Map.Entry<Integer, Expired> mark : last.entrySet()) {
             BatchLocation batch = mark.getValue().batch();
             long end = offsets.of(mark.getValue().lsn()) + batch.lastOffset() - batch.baseOffset() + 1;
-            advances.add(new LogStartAdvance(
-                    TOPIC.getMostSignificantBits(), TOPIC.getLeastSignificantBits(), mark.getKey(), end));
+            int key = mark.getKey();
+            ExpiryHistory history = histories.get(key);
+            if (history == null) {
+                history = new ExpiryHistory(row -> {
+                    PartitionState state = partitions.find(TOPIC.getMostSignificantBits(), row, key);
+                    return state == null ? 0 : state.logStartOffset();
+                });
+                histories.put(key, history);
+            }
+            history.add(end);
+            history.addTo(advances, key);
         }
         last.clear();
     }

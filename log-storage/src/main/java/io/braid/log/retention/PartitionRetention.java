@@ -125,7 +125,7 @@ public final class PartitionRetention implements RetentionScan {
             for (work = 0; !done && work < SLICE_WORK && advances.size() < MAX_ADVANCES; work++) {
                 done = !step(advances);
             }
-            marks.drainTo(advances);
+            marks.drainTo(advances, partitions);
             more = !done;
             return new Slice(advances, done);
         } finally {

@@ -48,8 +48,8 @@ final class LogScan {
     private ScannedBatches batches;
     private Errors error = Errors.NONE;
     private boolean storeFailed;
-    /** The selection's expiry mark, or -1 unless a read has needed it. */
-    private long expiredTo = -1;
+    /** The selection's expiry stamp for the requested offset, or -1 unless a read has needed it. */
+    private long expiryStamp = -1;
 
     private CompletableFuture<Void> download;
 
@@ -84,8 +84,8 @@ final class LogScan {
         return committed;
     }
 
-    long expiredTo() {
-        return expiredTo;
+    long expiryStamp() {
+        return expiryStamp;
     }
 
     ShardPosition next() {
@@ -145,8 +145,8 @@ final class LogScan {
             if (!mayBlock) {
                 return readRecent(shares, sink);
             }
-            if (expiredTo < 0) {
-                expiredTo = committed.log().starts().expiryMark(selection.expiryKey());
+            if (expiryStamp < 0) {
+                expiryStamp = committed.log().starts().expiryStamp(selection.expiryKey(), fromOffset);
             }
             if (startsInOlderFormat() && entries.mayHoldUncounted(selection.topics())) {
                 stop(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);

@@ -82,7 +82,7 @@ final class ShardCursor {
 
     /** Reports a pass that has moved the client past records that retention deleted before it read them. */
     void checkExpiry(SkippedRecords skipped, long nowNs) {
-        if (scan == null || position.offset() >= scan.expiredTo() || scan.error() != Errors.NONE) {
+        if (scan == null || position.offset() >= scan.expiryStamp() || scan.error() != Errors.NONE) {
             return;
         }
         long next = scan.next().offset();
@@ -90,7 +90,7 @@ final class ShardCursor {
                 .log()
                 .marks()
                 .trails()
-                .onRead(selection.expiryKey(), scan.expiredTo(), chosen ? 0 : position.offset(), next, next, nowNs);
+                .onRead(selection.expiryKey(), scan.expiryStamp(), chosen ? 0 : position.offset(), next, next, nowNs);
         if (overtaken) {
             skipped.report(SkippedRecords.Cause.RETENTION, selection.logField() + " shard=" + watch.shardId());
         }

@@ -94,7 +94,7 @@ final class DeletedTopicSweep {
         background.execute(() -> {
             Set<Uuid> missing = new LinkedHashSet<>();
             Consumer<Uuid> check = topic -> {
-                if (!image.hasTopic(topic) && !topic.equals(ExpiryMarks.TOPIC)) {
+                if (!image.hasTopic(topic) && !ExpiryMarks.isReserved(topic)) {
                     missing.add(topic);
                 }
             };

@@ -165,7 +165,7 @@ public final class ViewReader {
         if (scannedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
-        long expiredTo = expiredTo(sharedLog);
+        long expiryStamp = expiryStamp(sharedLog, offset);
         long gapEnd = Math.min(endOffset, mark(sharedLog).gapEnd(scannedTo));
         if (gapEnd > scannedTo) {
             scannedTo = gapEnd;
@@ -201,8 +201,8 @@ public final class ViewReader {
             } else {
                 packer.skipTo(pass.nextOffset(), behind, epoch);
             }
-            if (skipped != null && offset < expiredTo) {
-                checkExpiry(sharedLog, expiredTo, pass.firstFound() < 0 ? behind : pass.firstFound() + 1, behind);
+            if (skipped != null && offset < expiryStamp) {
+                checkExpiry(sharedLog, expiryStamp, pass.firstFound() < 0 ? behind : pass.firstFound() + 1, behind);
             }
             done = true;
             return packer.finish();
@@ -213,12 +213,15 @@ public final class ViewReader {
         }
     }
 
-    long expiredTo(SharedLogSnapshot sharedLog) throws IOException {
-        return sharedLog.starts().expiryMark(expiryKey);
+    long expiryStamp(SharedLogSnapshot sharedLog, long offset) throws IOException {
+        return sharedLog.starts().expiryStamp(expiryKey, offset);
     }
 
-    private void checkExpiry(SharedLogSnapshot sharedLog, long expiredTo, long first, long next) {
-        if (sharedLog.marks().trails().onRead(expiryKey, expiredTo, fromOffset, Math.min(first, next), next, nowNs())) {
+    private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp, long first, long next) {
+        if (sharedLog
+                .marks()
+                .trails()
+                .onRead(expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs())) {
             skipped.report(
                     SkippedRecords.Cause.RETENTION,
                     "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset);
@@ -253,8 +256,8 @@ public final class ViewReader {
         if (skipped != null) {
             checkOmissions(sharedLog);
         }
-        long expiredTo = Math.min(committedOffset, expiredTo(sharedLog));
-        return Math.max(expiredTo, ends(sharedLog).highWatermark(committedOffset));
+        long expiredEnd = Math.min(committedOffset, sharedLog.starts().expiryMark(expiryKey));
+        return Math.max(expiredEnd, ends(sharedLog).highWatermark(committedOffset));
     }
 
     private long readLog(SharedLogSnapshot sharedLog, long endOffset, ViewTopics topics, ViewPass pass)

@@ -39,9 +39,9 @@ public final class ViewedLog implements ReadableRecords {
         sharedLog.marks().trails().onLookup(offset);
     }
 
-    /** Returns the offset after the last record that retention has deleted, or 0 if that precedes the read. May block. */
-    public long expiredEndOffset() throws IOException {
-        return reader.expiredTo(sharedLog);
+    /** Returns {@link io.braid.log.retention.ExpiryHistory#stampFrom} for the view. May block. */
+    public long expiryStamp(long fromOffset) throws IOException {
+        return reader.expiryStamp(sharedLog, fromOffset);
     }
 
     /** Returns random access to the records. May block. */

@@ -9,6 +9,13 @@ class ReaderTrailsTest {
     private final ReaderTrails trails = new ReaderTrails();
 
     @Test
+    void expiryBetweenTwoReadersKeepsTheTrailOfTheLeadingOne() {
+        assertThat(trails.onRead(KEY, 100, 0, 11, 80, 0)).isFalse();
+        assertThat(trails.onRead(KEY, 101, 20, 31, 40, 0)).isTrue();
+        assertThat(trails.onRead(KEY, 100, 80, 81, 90, 0)).isFalse();
+    }
+
+    @Test
     void newReaderLosesNothingUntilTheMarkMoves() {
         assertThat(trails.onRead(KEY, 100, 0, 11, 20, 0)).isFalse();
         assertThat(trails.onRead(KEY, 100, 20, 21, 30, 0)).isFalse();

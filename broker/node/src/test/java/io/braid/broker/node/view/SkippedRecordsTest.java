@@ -53,6 +53,26 @@ class SkippedRecordsTest {
     }
 
     @Test
+    void expiryBelowAnEarlierOneIsReportedOnlyToReadersBeforeIt() throws Exception {
+        for (String topic : List.of("mixed.kept", "mixed.slowest", "mixed.slow", "mixed.fast")) {
+            create(topic, 1);
+        }
+        createView("mixed");
+        write("mixed.slowest", "mixed.kept", "mixed.slow", "mixed.kept", "mixed.kept", "mixed.fast", "mixed.kept");
+        expire("mixed.fast");
+        long before = reports("retention");
+        String behind = cursor("mixed", "earliest&limit=2");
+        String past = cursor("mixed", "earliest&limit=4");
+        expire("mixed.slow");
+        expire("mixed.slowest");
+
+        assertThat(read("mixed", past).get("records")).hasSize(2);
+        assertThat(reports("retention")).isEqualTo(before);
+        assertThat(read("mixed", behind).get("records")).hasSize(3);
+        assertThat(reports("retention")).isEqualTo(before + 1);
+    }
+
+    @Test
     void overtakenReaderOfAViewIsReportedAfterARestart() throws Exception {
         create("short.a", 1);
         create("short.kept", 1);

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 final class Intake {
     private static final long UNKNOWN = -1;
 
-    /** The expiry mark of a queue that has just started, which has not lost the records that expired earlier. */
+    /** The expiry stamp of a queue that has just started, which has not lost the records that expired earlier. */
     private static final long UNSEEN = Long.MAX_VALUE;
     /** Forward scans start small and double, so that a group with very many partitions reads little ahead in each. */
     private static final int FIRST_SCAN_ITEMS = 64;
@@ -60,8 +60,8 @@ final class Intake {
     /** Whether a reset has just set the cursor, possibly below the log start. */
     private boolean requested;
 
-    /** A view's expiry mark when the queue last saw it. It matters, and is stored, only while it is above the cursor. */
-    private long expiredTo;
+    /** A view's expiry stamp when the queue last saw it. It matters, and is stored, only while it is above the cursor. */
+    private long expiryStamp;
 
     private long passed;
     private boolean scanning;
@@ -80,11 +80,11 @@ final class Intake {
         ordering = QueueOrdering.values()[(int) row.field(1)];
         delays = row.field(2) != 0;
         laneOrdering = row.width() > 3 ? QueueOrdering.values()[(int) row.field(3)] : ordering;
-        expiredTo = row.width() > 4 ? row.field(4) : 0;
+        expiryStamp = row.width() > 4 ? row.field(4) : 0;
     }
 
     Row toRow() {
-        if (expiredTo > cursor) {
+        if (expiryStamp > cursor) {
             return new Row(
                     Row.Table.POSITION,
                     0,
@@ -92,7 +92,7 @@ final class Intake {
                     ordering.ordinal(),
                     delays ? 1 : 0,
                     laneOrdering.ordinal(),
-                    expiredTo);
+                    expiryStamp);
         }
         return laneOrdering == ordering
                 ? new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0)
@@ -101,7 +101,7 @@ final class Intake {
 
     void startAt(long offset) {
         requested = true;
-        expiredTo = queue.isView() ? UNSEEN : 0;
+        expiryStamp = queue.isView() ? UNSEEN : 0;
         cursor = offset;
     }
 
@@ -169,10 +169,10 @@ final class Intake {
     }
 
     /** Returns whether retention has deleted a record of a view that the cursor has not passed, since the last call. */
-    boolean onExpiryMark(long mark) {
-        boolean overtaken = mark > Math.max(cursor, expiredTo);
-        if (overtaken || expiredTo == UNSEEN) {
-            expiredTo = mark;
+    boolean onExpiryStamp(long stamp) {
+        boolean overtaken = stamp > Math.max(cursor, expiryStamp);
+        if (overtaken || expiryStamp == UNSEEN) {
+            expiryStamp = stamp;
             queue.requireWrite();
         }
         return overtaken;
@@ -362,7 +362,7 @@ final class Intake {
         long timestampMs = added ? QueueSettings.EARLIEST : queue.settings().startTimestampMs(queue.nowMs());
         await(queue.io().findOffset(timestampMs), offset -> {
             cursor = added ? 0 : offset; // the records that an added partition no longer has are lost
-            expiredTo = queue.isView() && !added && timestampMs != QueueSettings.LATEST ? UNSEEN : 0;
+            expiryStamp = queue.isView() && !added && timestampMs != QueueSettings.LATEST ? UNSEEN : 0;
             queue.requireWrite(); // another leader could find a later offset
         });
     }
@@ -374,7 +374,7 @@ final class Intake {
                 queue.memory().mayReadAhead() || queue.memory().mayGrow() ? scanItems : QueueMemory.GUARANTEED_RANGES;
         await(queue.io().scan(new Scan(Scan.Kind.FORWARD, cursor, Long.MAX_VALUE, items, mode(ordering))), found -> {
             onLogStart(found.logStartOffset());
-            if (onExpiryMark(found.expiredTo())) {
+            if (onExpiryStamp(found.expiryStamp())) {
                 queue.losses().addUncounted();
             }
             ahead = found;

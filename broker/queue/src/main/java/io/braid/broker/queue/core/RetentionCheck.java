@@ -57,10 +57,10 @@ public record RetentionCheck(
     /**
      * The findings of a check.
      *
-     * @param expiredTo the offset after the last record of a view that retention has deleted, or 0
+     * @param expiryStamp the stamp of the latest expiry of a view's records from the cursor on, or 0
      * @param lostUnread the deleted records of a view that the cursor had not passed
      * @param warning a message about records that retention will soon delete, or ""
      */
     public record Result(
-            DeletedOffsets deleted, long expiredTo, long lostUnread, Optional<Unread> unread, String warning) {}
+            DeletedOffsets deleted, long expiryStamp, long lostUnread, Optional<Unread> unread, String warning) {}
 }

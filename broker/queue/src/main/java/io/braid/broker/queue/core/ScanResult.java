@@ -25,7 +25,7 @@ public final class ScanResult {
     private int size;
     private long endOffset;
     private long logStartOffset;
-    private long expiredTo;
+    private long expiryStamp;
     private boolean more;
     private String problem = "";
 
@@ -52,12 +52,12 @@ public final class ScanResult {
     }
 
     /** Sets the offset after the last record of a view that retention has deleted. */
-    public void expiredTo(long offset) {
-        expiredTo = offset;
+    public void expiryStamp(long offset) {
+        expiryStamp = offset;
     }
 
-    long expiredTo() {
-        return expiredTo;
+    long expiryStamp() {
+        return expiryStamp;
     }
 
     /** Describes an invalid delay header. */

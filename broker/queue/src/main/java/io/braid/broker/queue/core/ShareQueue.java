@@ -231,7 +231,7 @@ final class ShareQueue implements QueueTable.Entry {
 
     void onChecked(RetentionCheck check, RetentionCheck.Result result, boolean redrive) {
         DeletedOffsets deleted = result.deleted();
-        boolean overtaken = intake.onExpiryMark(result.expiredTo());
+        boolean overtaken = intake.onExpiryStamp(result.expiryStamp());
         if (overtaken) {
             losses().addUncounted();
         }

@@ -89,7 +89,7 @@ public final class LogScanner {
             reads = stoppedAt < 0 && scan.kind() == Scan.Kind.DELAYED;
         }
         if (scan.kind() == Scan.Kind.FORWARD) {
-            result.expiredTo(log.expiredTo());
+            result.expiryStamp(log.expiryStamp(scan.fromOffset()));
         }
         return result.finish(next, log.snapshot.logStartOffset(), next < endOffset && !held);
     }

@@ -71,8 +71,8 @@ public abstract sealed class QueueLog permits PartitionLog, ViewLog {
         return ScanResult.NONE;
     }
 
-    /** Returns the offset after the last record that retention has deleted, or 0 unless this is a view. */
-    long expiredTo() throws IOException {
+    /** Returns {@link io.braid.log.retention.ExpiryHistory#stampFrom}, or 0 unless this is a view. */
+    long expiryStamp(long fromOffset) throws IOException {
         return 0;
     }
 

@@ -53,7 +53,7 @@ public final class RetentionReader {
         Optional<Expiry> next = unread > 0 ? firstExpiry(check.cursor(), endOffset) : Optional.empty();
         return new RetentionCheck.Result(
                 deleted,
-                log.expiredTo(),
+                log.expiryStamp(check.cursor()),
                 check.unread().isPresent() ? countLost(check.unread().get()) : 0,
                 next.filter(any -> view).map(first -> new Unread(endOffset, unread, check.passed(), first.offset())),
                 warning(next, nowMs));

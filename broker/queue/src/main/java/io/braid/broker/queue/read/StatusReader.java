@@ -62,7 +62,7 @@ public final class StatusReader {
     /** Describes the deleted records from a cursor on, or returns "". */
     private static String loss(QueueLog log, long cursor) throws IOException {
         if (log.topic.isView()) {
-            return log.expiredTo() > cursor ? RetentionCheck.describeLoss(1, true) : "";
+            return log.expiryStamp(cursor) > cursor ? RetentionCheck.describeLoss(1, true) : "";
         }
         long lost = log.snapshot.logStartOffset() - cursor;
         return lost > 0 ? RetentionCheck.describeLoss(lost, false) : "";

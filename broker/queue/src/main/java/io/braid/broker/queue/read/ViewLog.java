@@ -32,8 +32,8 @@ final class ViewLog extends QueueLog {
     }
 
     @Override
-    long expiredTo() throws IOException {
-        return log.expiredEndOffset();
+    long expiryStamp(long fromOffset) throws IOException {
+        return log.expiryStamp(fromOffset);
     }
 
     @Override

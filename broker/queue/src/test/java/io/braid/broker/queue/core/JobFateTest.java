@@ -178,7 +178,7 @@ class JobFateTest {
         QueueFixture view = new QueueFixture(true, 1 << 28);
         QueueFixture.Worker late = view.new Worker("a");
         view.produce(30);
-        view.expiredTo = 10;
+        view.expiryStamp = 10;
         view.run(core -> core.reset(view.id, 0));
         view.failOver();
         view.deleteBelow(10);
@@ -188,7 +188,7 @@ class JobFateTest {
 
         view.failOver();
         view.logStart = 20;
-        view.expiredTo = 20;
+        view.expiryStamp = 20;
         if (fetchesFirst) {
             assertThat(late.fetch(1)).containsExactly(20L);
         }
@@ -197,7 +197,7 @@ class JobFateTest {
 
         view.failOver();
         assertThat(late.drain()).hasSize(10);
-        view.expiredTo = 30;
+        view.expiryStamp = 30;
         view.failOver();
         view.deleteBelow(30);
         assertThat(view.lost).isOne();

@@ -140,7 +140,7 @@ final class QueueFixture implements QueueIo {
     QueueSettings.Backoff backoff = QueueSettings.Backoff.NONE;
     boolean deadLetterTopic;
     long logStart;
-    long expiredTo;
+    long expiryStamp;
     long lost;
     int maxLetters = Integer.MAX_VALUE;
     /** The response to a batch of dead letters. The batch is stored even if this is a timeout. */
@@ -302,7 +302,7 @@ final class QueueFixture implements QueueIo {
     void deleteBelow(long offset) {
         logStart = offset;
         RetentionCheck.Result result = new RetentionCheck.Result(
-                new DeletedOffsets(offset, new TreeMap<>()), expiredTo, 0, Optional.empty(), "");
+                new DeletedOffsets(offset, new TreeMap<>()), expiryStamp, 0, Optional.empty(), "");
         run(c -> c.retentionChecks(c.mayLoseRecords(), 0, false).forEach(check -> c.onChecked(check, result, false)));
         completeIo();
     }
@@ -365,7 +365,7 @@ final class QueueFixture implements QueueIo {
                     found.add(offset, 1, 100, lane, job.tenant(), job.dueMs());
                 }
             }
-            found.expiredTo(expiredTo);
+            found.expiryStamp(expiryStamp);
             return found.finish(offset, logStart, offset < end);
         });
     }

@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.retention.ExpiryHistory;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.LogTables;
@@ -30,11 +31,19 @@ public final class LogStarts {
         this.uncommitted = uncommitted;
     }
 
-    /** Returns one of the {@link ExpiryMarks}, or 0. May block, and fails like {@link Reader#of}. */
+    /** Returns the highest of a selection's {@link ExpiryMarks}, or 0. May block, and fails like {@link Reader#of}. */
     public long expiryMark(int key) throws IOException {
         try (Reader reader = reader()) {
             return reader.of(
                     ExpiryMarks.TOPIC.getMostSignificantBits(), ExpiryMarks.TOPIC.getLeastSignificantBits(), key);
+        }
+    }
+
+    /** Returns {@link ExpiryHistory#stampFrom} for a selection. May block, and fails like {@link Reader#of}. */
+    public long expiryStamp(int key, long fromOffset) throws IOException {
+        try (Reader reader = reader()) {
+            return ExpiryHistory.stampFrom(
+                    row -> reader.of(ExpiryMarks.TOPIC.getMostSignificantBits(), row, key), fromOffset);
         }
     }
 
