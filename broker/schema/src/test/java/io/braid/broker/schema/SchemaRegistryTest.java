@@ -92,6 +92,18 @@ class SchemaRegistryTest {
     }
 
     @Test
+    void subjectsAreBounded() {
+        SchemaCache cache = new SchemaCache();
+        var half = new SchemaCache.Subjects(
+                List.of("s".repeat(SchemaLimits.MAX_CACHE_BYTES / 2)), new SchemaCache.Failure("denied", 0));
+        cache.add(new SchemaId(1, Optional.empty()), half);
+        cache.add(new SchemaId(2, Optional.empty()), half);
+
+        assertThat(cache.subjects(new SchemaId(1, Optional.empty()))).isEmpty();
+        assertThat(cache.subjects(new SchemaId(2, Optional.empty()))).isPresent();
+    }
+
+    @Test
     void restrictedUserDecodesOnceTheSchemaHasAReadableSubject() throws IOException {
         SchemaId guid = new SchemaId(0, Optional.of(new UUID(1, 2)));
         mock.respond(guid.path() + "/ids", 200, "[{\"context\":\".other\",\"id\":2},{\"context\":\".\",\"id\":1}]");

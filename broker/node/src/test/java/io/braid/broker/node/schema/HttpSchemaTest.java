@@ -163,6 +163,12 @@ class HttpSchemaTest {
     }
 
     @Test
+    @Limit(
+            kind = STATE,
+            of = "Cached subjects of an external registry",
+            value = SchemaLimits.MAX_CACHE_BYTES,
+            unit = "bytes",
+            error = "the least recently used subjects are evicted")
     void readerLearnsNothingOfAnotherTopicsSchema() throws Exception {
         for (int id : new int[] {71, 72}) {
             registry.register(id, "AVRO", MockRegistry.ORDER);
