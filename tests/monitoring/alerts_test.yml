@@ -242,6 +242,34 @@ tests:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: a has missed at least two restore points., runbook: docs/guides/troubleshoot.md#braidbackupoverdue}
 
+  - name: a security gap fires until it is closed
+    interval: 1m
+    input_series:
+      - {series: 'braid_security_gaps{instance="a", kind="delegation_tokens"}', values: '2x10 0x10'}
+      - {series: 'braid_security_gaps{instance="a", kind="peer_ports"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: BraidSecurityGap, exp_alerts: []}
+      - eval_time: 8m
+        alertname: BraidSecurityGap
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, kind: delegation_tokens}
+            exp_annotations: {summary: a reports unprotected delegation_tokens., runbook: docs/guides/troubleshoot.md#braidsecuritygap}
+      - {eval_time: 15m, alertname: BraidSecurityGap, exp_alerts: []}
+
+  - name: skipped records fire for an hour
+    interval: 1m
+    input_series:
+      - {series: 'braid_fetch_incomplete_total{instance="a", cause="retention"}', values: '0x5 1x70'}
+      - {series: 'braid_fetch_incomplete_total{instance="a", cause="old_format"}', values: '3x75'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: BraidRecordsSkipped, exp_alerts: []}
+      - eval_time: 60m
+        alertname: BraidRecordsSkipped
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, cause: retention}
+            exp_annotations: {summary: Readers of views or scans on a miss records because of retention., runbook: docs/guides/troubleshoot.md#braidrecordsskipped}
+      - {eval_time: 70m, alertname: BraidRecordsSkipped, exp_alerts: []}
+
   - name: a certificate fires one alert for all listeners until it is renewed
     interval: 1m
     input_series:
