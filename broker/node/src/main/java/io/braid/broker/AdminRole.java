@@ -86,7 +86,8 @@ final class AdminRole implements Component {
                         () -> Stream.of(
                                         health.issues(),
                                         controllerCertificates(),
-                                        new SecurityGaps(node.config(), metadata::image).issues(),
+                                        new SecurityGaps(node.config(), metadata::image, node.runtime()::wallMs)
+                                                .issues(),
                                         ViewIssues.of(metadata.image()),
                                         RestoreIssues.of(metadata.image(), node.id()))
                                 .flatMap(List::stream)

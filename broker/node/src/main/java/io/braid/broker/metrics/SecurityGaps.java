@@ -1,6 +1,7 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.acl.AccessConfig;
+import io.braid.broker.authentication.DeletedTokenOwners;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.PeerSecurity;
 import io.braid.broker.operator.Alert;
@@ -10,11 +11,13 @@ import io.braid.image.DeadLetterOwner;
 import io.braid.image.MirrorLink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Reports missing protections that a node tolerates so that existing clusters keep running. Thread-safe. */
-public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image) {
+public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, LongSupplier wallMs) {
     public void bind(NodeGauges gauges) {
         long peerPorts = PeerSecurity.hasGap(config.values()) ? 1 : 0;
         gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "peer_ports", () -> peerPorts);
@@ -23,6 +26,8 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image) {
                     .size());
             gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "link_credentials", () -> unencryptedLinks()
                     .count());
+            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "delegation_tokens", () -> deletedTokenOwners()
+                    .size());
         }
     }
 
@@ -51,7 +56,17 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image) {
                                         "link " + link.name(),
                                         "every node and restore point has the link's credentials in plaintext",
                                         "finish any upgrade, set mirror.secret.key on all brokers, then give new credentials with braid mirror alter")));
+        deletedTokenOwners().stream()
+                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
+                .forEach(user -> issues.add(Alert.SECURITY_GAP.issue(
+                        "user " + user,
+                        "the user no longer exists, but its delegation tokens are still valid",
+                        "finish any upgrade, then create the user and delete it again")));
         return issues;
+    }
+
+    private Set<String> deletedTokenOwners() {
+        return DeletedTokenOwners.find(config.values(), image.get(), wallMs.getAsLong());
     }
 
     private List<String> groupsWithoutOwner() {

@@ -17,6 +17,7 @@ import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.DeadLetterOwner;
+import io.braid.image.DelegationToken;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import io.micrometer.core.instrument.Gauge;
@@ -230,6 +231,8 @@ class HealthChecksTest {
                 "2",
                 "inter.broker.listener",
                 "a:9095",
+                "delegation.token.secret.key",
+                "0123456789abcdef0123456789abcdef",
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer")));
         var topic = ConfigChange.Operation.set("errors.deadletterqueue.topic.name", "dlq.a");
@@ -241,13 +244,15 @@ class HealthChecksTest {
                 false));
         MirrorSource source = new MirrorSource("a:1", SecretSettings.of(Map.of("ssl.keystore.key", "k")), "other");
         controller.apply(new Command.Mirror(new Uuid(2, 2), new MirrorChange.CreateLink("east", source, List.of(), 0)));
-        SecurityGaps gaps = new SecurityGaps(config, controller::image);
+        controller.apply(
+                new Command.CreateDelegationToken(new DelegationToken("t", "ann", "ann", List.of(), 0, 9, 9), 1));
+        SecurityGaps gaps = new SecurityGaps(config, controller::image, () -> 0);
         gaps.bind(new NodeGauges(meters));
 
         assertThat(gaps.issues())
                 .extracting(HealthIssue::subject)
-                .containsExactly("broker 2", "group old", "link east");
-        assertThat(new MeterValues(registry).sum(Metric.SECURITY_GAPS)).isEqualTo(3);
+                .containsExactly("broker 2", "group old", "link east", "user ann");
+        assertThat(new MeterValues(registry).sum(Metric.SECURITY_GAPS)).isEqualTo(4);
         reports.put(2, new DescribeHealthResponse(0, gaps.issues()));
     }
 

@@ -4,6 +4,7 @@ import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.controller.CredentialRevocation;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class ScramUsers {
         List<ConfigChange> changes = new ArrayList<>();
         List<Map.Entry<ScramMechanism, ScramCredential>> added = new ArrayList<>();
         users.forEach((user, credentials) -> {
-            changes.add(new ConfigChange(RESOURCE, user, false, operations(credentials)));
+            changes.add(new ConfigChange(RESOURCE, user, false, operations(withRevocations(image, user, credentials))));
             credentials.forEach(
                     (mechanism, credential) -> credential.ifPresent(set -> added.add(Map.entry(mechanism, set))));
         });
@@ -111,6 +112,24 @@ public final class ScramUsers {
                         operation -> changes.add(new ConfigChange(LATEST_RESOURCE, user, false, List.of(operation)))));
         DecoyCredentials.imitate(runtime, image, added).ifPresent(changes::add);
         return new Command.AlterConfigs(changes, false);
+    }
+
+    /** Deletes the mechanisms that a replacement omits, while the controller does not apply {@link CredentialRevocation}. */
+    private static Map<ScramMechanism, Optional<ScramCredential>> withRevocations(
+            ClusterImage image, String user, Map<ScramMechanism, Optional<ScramCredential>> changes) {
+        if (image.metadataVersion() >= MetadataVersion.CREDENTIAL_REVOCATION) {
+            return changes;
+        }
+        Map<ScramMechanism, Optional<ScramCredential>> all = new TreeMap<>(changes);
+        changes.forEach((mechanism, credential) -> {
+            String old = image.config(RESOURCE, user).get(mechanism.mechanismName());
+            if (old != null
+                    && credential.isPresent()
+                    && !old.equals(ScramCredentialUtils.credentialToString(credential.get()))) {
+                Stream.of(ScramMechanism.values()).forEach(other -> all.putIfAbsent(other, Optional.empty()));
+            }
+        });
+        return all;
     }
 
     private static Optional<Operation> latestAfter(Map<ScramMechanism, Optional<ScramCredential>> changes) {

@@ -1,0 +1,57 @@
+package io.braid.broker.authentication;
+
+import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.DelegationTokenKeys;
+import io.braid.broker.config.ListenerConfig;
+import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.SslKeys;
+import io.braid.image.ClusterImage;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Finds deleted users whose delegation tokens are still valid. A deletion leaves no trace in the metadata, but a user
+ * that requested its own token could authenticate at that time. Other owners may never have had credentials. Stateless.
+ */
+public final class DeletedTokenOwners {
+    private DeletedTokenOwners() {}
+
+    /** Returns the users that have requested a valid token for themselves, and that no listener can otherwise authenticate. */
+    public static SortedSet<String> find(ConfigValues config, ClusterImage image, long nowMs) {
+        SortedSet<String> owners = new TreeSet<>();
+        if (config.get(DelegationTokenKeys.SECRET).isEmpty()) {
+            return owners;
+        }
+        image.delegationTokens().forEach(token -> {
+            if (!token.isExpired(nowMs)
+                    && token.owner().equals(token.requester())
+                    && !ScramUsers.exists(image, token.owner())) {
+                owners.add(token.owner());
+            }
+        });
+        config.get(NodeKeys.LISTENERS).stream()
+                .map(listener -> ListenerConfig.of(config, listener))
+                .forEach(listener -> owners.removeIf(owner -> mayAuthenticate(listener, owner)));
+        return owners;
+    }
+
+    private static boolean mayAuthenticate(ListenerConfig listener, String user) {
+        if (!listener.hasSasl()) {
+            // Without mapping rules, the principal of a certificate is a distinguished name.
+            return listener.hasTls()
+                    && !listener.get(SslKeys.CLIENT_AUTH).equals("none")
+                    && (user.contains("=")
+                            || !"DEFAULT".equals(listener.forKafka().get(SslKeys.PRINCIPAL_RULES.name())));
+        }
+        List<String> mechanisms = listener.get(SaslKeys.MECHANISMS);
+        return mechanisms.contains("GSSAPI")
+                || mechanisms.contains("OAUTHBEARER")
+                || (mechanisms.contains("PLAIN")
+                        && Pattern.compile("user_" + Pattern.quote(user) + "[\"'\\s=]")
+                                .matcher(listener.get(SaslKeys.JAAS, "PLAIN"))
+                                .find());
+    }
+}
