@@ -203,6 +203,20 @@ class TopicLifecycleTest extends ConsumerFixture {
         }
     }
 
+    @Test
+    void explicitOffsetMissesARecreatedTopicDespiteAutomaticCommits() throws Exception {
+        try (var consumer = afterReading(Reader.MANUAL, true)) {
+            delete();
+            create(doomed, 15);
+            consumer.commit(); // returns when the consumer has noticed the deletion
+            assertThat(consumer.endOffsets(List.of(doomed))).containsEntry(doomed, 15L);
+
+            consumer.commit(Map.of(doomed, new OffsetAndMetadata(10)));
+
+            assertThat(committed()).isEqualTo(Map.of(other, 1L));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"NAMES,true", "NAMES,false", "SCANNED_NAMES,true", "MANUAL,true", "SCANNED_PATTERN,true"})
     void transactionSkipsTheOffsetsOfADeletedTopic(Reader reader, boolean recreated) throws Exception {

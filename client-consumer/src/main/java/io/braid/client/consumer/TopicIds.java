@@ -25,8 +25,11 @@ final class TopicIds {
     /** The partitions of a scanned pattern that the listener has seen as assigned. */
     final KnownPartitions announced = new KnownPartitions(Long.MAX_VALUE);
 
-    /** Whether the application makes the commits. Otherwise, deliveries are not recorded. */
+    /** Whether the consumer has a group without automatic commits. */
     BooleanSupplier commitsManually = () -> false;
+
+    /** Whether the application has committed its own offsets, possibly in addition to automatic commits. */
+    private boolean hasCommittedOffsets;
 
     private final AssignedTopics assigned;
     private final Scans scans;
@@ -74,7 +77,9 @@ final class TopicIds {
 
     void onDelivery(AssignedPartition row) {
         AssignedTopic topic = row.topic;
-        if (!topic.pinned && commitsManually.getAsBoolean() && !topic.id.equals(Uuid.ZERO_UUID)) {
+        // A scanned pattern has no other state per topic, so it records deliveries only if the application needs them.
+        boolean needed = scans.pattern() == null || hasCommittedOffsets || commitsManually.getAsBoolean();
+        if (!topic.pinned && needed && !topic.id.equals(Uuid.ZERO_UUID)) {
             delivered.add(
                     topic.name,
                     topic.id,
@@ -97,6 +102,7 @@ final class TopicIds {
 
     /** Returns the application's offsets without those of deleted topics, and makes {@link #of} know the other topics. */
     Map<TopicPartition, OffsetAndMetadata> resolve(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        hasCommittedOffsets = true;
         if (delivered.isEmpty()) {
             return offsets;
         }
