@@ -313,6 +313,15 @@ groups:
           summary: 'The coordinators on {{ $labels.instance }} use {{ $value | humanizePercentage }} of their memory budget.'
           runbook: docs/guides/troubleshoot.md#braidcoordinatormemorylow
 
+      - alert: BraidGroupOversized
+        expr: braid_groups_oversized{job="braid"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} groups on {{ $labels.instance }} are too large to read all their topics.'
+          runbook: docs/guides/troubleshoot.md#braidgroupoversized
+
       - alert: BraidCoordinatorNotLoaded
         expr: braid_coordinator_unloaded{job="braid"} > 0
         for: 1m

@@ -10,6 +10,7 @@ public final class TestCoordinatorMemory {
         memory.open().add("group", 1_000);
         memory.onRejected("group", "User:sample", 1, 0);
         memory.unloaded.incrementAndGet();
+        memory.open().setOversized("g", true);
         return memory;
     }
 }

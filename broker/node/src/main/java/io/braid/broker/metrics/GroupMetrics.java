@@ -39,6 +39,7 @@ public final class GroupMetrics implements GroupEvents {
         meters.gauge(Metric.COORDINATOR_STATE, () -> memory.usedBytes());
         meters.gauge(Metric.COORDINATOR_BUDGET, () -> memory.budgetBytes());
         meters.gauge(Metric.COORDINATOR_UNLOADED, () -> memory.unloadedPartitions());
+        meters.gauge(Metric.GROUPS_OVERSIZED, () -> memory.oversizedGroups());
         meters.counter(Metric.COORDINATOR_REJECTIONS, () -> (double)
                 (memory.rejections() + storage.map(OffsetStorage::rejections).orElse(0L)));
         meters.gauge(

@@ -400,6 +400,16 @@ public final class HealthChecks {
                                 + " transactional ids",
                         "delete unused groups, or raise the heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
             }
+            double oversized = meters.sum(Metric.GROUPS_OVERSIZED);
+            if (oversized > 0) {
+                report(
+                        Alert.GROUP_OVERSIZED,
+                        broker,
+                        "groups that do not read all their topics, because a pattern or an assignment is too large: "
+                                + count(oversized),
+                        "narrow the subscription, or raise the heap or "
+                                + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
+            }
             double offsets = meters.ratio(Metric.OFFSETS_DISK, Metric.OFFSETS_DISK_LIMIT);
             if (offsets > 0.8) {
                 report(

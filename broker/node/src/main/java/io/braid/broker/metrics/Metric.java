@@ -606,6 +606,12 @@ enum Metric {
             "partitions",
             "The number of coordinator partitions that are unavailable because their state exceeds"
                     + " coordinator.load.max.heap.percent."),
+    GROUPS_OVERSIZED(
+            "braid.groups.oversized",
+            Kind.GAUGE,
+            "groups",
+            "The number of groups that leave partitions unassigned because a pattern's"
+                    + " matches or an assignment do not fit in the coordinator."),
     GROUP_LAG(
             "braid.groups.lag",
             Kind.GAUGE,

@@ -160,6 +160,7 @@ class HealthChecksTest {
             case "BraidShardDefect" -> meters.counter(Metric.SHARD_DEFECTS, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);
             case "BraidCoordinatorMemoryLow" -> use(Metric.COORDINATOR_STATE, 71, Metric.COORDINATOR_BUDGET);
+            case "BraidGroupOversized" -> meters.gauge(Metric.GROUPS_OVERSIZED, () -> 1);
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);
             case "BraidOffsetsDiskLow" -> use(Metric.OFFSETS_DISK, 81, Metric.OFFSETS_DISK_LIMIT);
             case "BraidFilesRunOut" -> {

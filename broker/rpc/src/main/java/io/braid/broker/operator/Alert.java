@@ -36,6 +36,7 @@ public enum Alert {
     SHARD_DEFECT("BraidShardDefect", false),
     KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),
+    GROUP_OVERSIZED("BraidGroupOversized", false),
     COORDINATOR_NOT_LOADED("BraidCoordinatorNotLoaded", true),
     OFFSETS_DISK_LOW("BraidOffsetsDiskLow", false),
     MIRROR_LAGS("BraidMirrorLags", false),
