@@ -244,7 +244,8 @@ public final class BraidNode implements AutoCloseable {
         HeapShares heap = new HeapShares(plan);
         SessionMetadata metadata = new SessionMetadata(
                 runtime, metrics.commands(), () -> storage.topics(), () -> heap.limit(HeapShares.Kind.METADATA));
-        new SecurityGaps(config, metadata::image, runtime::wallMs).bind(metrics.gauges());
+        new SecurityGaps(config, metadata::image, runtime::wallMs)
+                .forEachKind((kind, count) -> metrics.gauges().bind(NodeGauges.Labeled.SECURITY_GAPS, kind, count));
         archive = opened(new ArchiveRole(config, platform, metadata));
         Map<Path, LogDirectory> directories = Uninterrupted.call(runtime, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();

@@ -12,22 +12,21 @@ import io.braid.image.MirrorLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Reports missing protections that a node tolerates so that existing clusters keep running. Thread-safe. */
 public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, LongSupplier wallMs) {
-    public void bind(NodeGauges gauges) {
+    /** Passes on each kind of gap that this node can have, with the source of its count. */
+    public void forEachKind(BiConsumer<String, LongSupplier> action) {
         long peerPorts = PeerSecurity.hasGap(config.values()) ? 1 : 0;
-        gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "peer_ports", () -> peerPorts);
+        action.accept("peer_ports", () -> peerPorts);
         if (config.node().isBroker()) {
-            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "dead_letters", () -> groupsWithoutOwner()
-                    .size());
-            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "link_credentials", () -> unencryptedLinks()
-                    .count());
-            gauges.bind(NodeGauges.Labeled.SECURITY_GAPS, "delegation_tokens", () -> deletedTokenOwners()
-                    .size());
+            action.accept("dead_letters", () -> groupsWithoutOwner().size());
+            action.accept("link_credentials", () -> unencryptedLinks().count());
+            action.accept("delegation_tokens", () -> deletedTokenOwners().size());
         }
     }
 

@@ -248,7 +248,7 @@ class HealthChecksTest {
         controller.apply(
                 new Command.CreateDelegationToken(new DelegationToken("t", "ann", "ann", List.of(), 0, 9, 9), 1));
         SecurityGaps gaps = new SecurityGaps(config, controller::image, () -> 0);
-        gaps.bind(new NodeGauges(meters));
+        gaps.forEachKind((kind, count) -> new NodeGauges(meters).bind(NodeGauges.Labeled.SECURITY_GAPS, kind, count));
 
         assertThat(gaps.issues())
                 .extracting(HealthIssue::subject)
