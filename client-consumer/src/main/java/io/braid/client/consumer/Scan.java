@@ -72,10 +72,7 @@ final class Scan {
     boolean isCatchingUp() {
         return mayFetch()
                 && cursors.values().stream()
-                        .anyMatch(cursor -> cursor.respondedSerial > 0
-                                && cursor.failures == 0
-                                && !cursor.abandoned
-                                && !cursor.isCaughtUp());
+                        .anyMatch(cursor -> cursor.behind && cursor.failures == 0 && !cursor.abandoned);
     }
 
     /** Returns whether the start of every partition is known. */

@@ -17,6 +17,7 @@ final class ScanCursor {
     long endOffset; // the shard's end in the last response
     long respondedSerial; // the serial of that response's request
     long caughtUpSerial; // the serial of the last request that reached the end
+    boolean behind; // whether the last response did not reach the end; unlike the serials, it survives a rebalance
 
     /** Whether the shard cannot be scanned, so that all its partitions are fetched by offset. */
     boolean abandoned;
@@ -34,6 +35,7 @@ final class ScanCursor {
     ScanCursor copy() {
         ScanCursor copy = new ScanCursor(shard, position);
         copy.fence = fence;
+        copy.behind = behind;
         copy.abandoned = abandoned;
         copy.leader = leader;
         copy.leaderEpoch = leaderEpoch;

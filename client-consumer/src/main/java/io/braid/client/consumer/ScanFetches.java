@@ -239,7 +239,8 @@ final class ScanFetches {
         cursor.failures = 0;
         cursor.endOffset = shard.endOffset();
         cursor.respondedSerial = serial;
-        if (shard.next().offset() >= shard.endOffset()) {
+        cursor.behind = shard.next().offset() < shard.endOffset();
+        if (!cursor.behind) {
             cursor.caughtUpSerial = serial;
         }
     }

@@ -36,6 +36,13 @@ final class ServerAssignedMembership extends MembershipLife {
     private static final int STATIC_LEAVE_EPOCH = -2;
     private static final long NS_PER_MS = 1_000_000;
 
+    // Members often start together. The first one must soon learn of the others, because the handover of a wide
+    // assignment
+    // commits an offset for every partition that it has read by then.
+    private static final int WIDE_ASSIGNMENT = 100_000;
+    private static final int EARLY_HEARTBEATS = 20;
+    private static final long EARLY_INTERVAL_MS = 100;
+
     private final Map<Uuid, String> names = new HashMap<>();
     private final HeartbeatPartitions wire = new HeartbeatPartitions();
     private int slotThreshold = Integer.MAX_VALUE;
@@ -56,6 +63,7 @@ final class ServerAssignedMembership extends MembershipLife {
     private boolean inFlight;
     private boolean urgent;
     private long nextHeartbeatNs;
+    private int earlyHeartbeats;
     private long waitsSinceNs;
     private boolean waits; // waiting for another member with the same instance id to leave
 
@@ -211,7 +219,12 @@ final class ServerAssignedMembership extends MembershipLife {
             onLeft(nowNs);
             return;
         }
-        nextHeartbeatNs = nowNs + response.heartbeatIntervalMs() * NS_PER_MS;
+        long intervalMs = response.heartbeatIntervalMs();
+        if (earlyHeartbeats < EARLY_HEARTBEATS && ownership.owned().size() >= WIDE_ASSIGNMENT) {
+            earlyHeartbeats++;
+            intervalMs = Math.min(intervalMs, EARLY_INTERVAL_MS);
+        }
+        nextHeartbeatNs = nowNs + intervalMs * NS_PER_MS;
         if (response.memberId() != null && !response.memberId().isEmpty()) {
             memberId = response.memberId();
         }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -143,6 +144,20 @@ class ServerAssignedMembershipTest {
                         .setGroupId("g")
                         .setMemberId("me")
                         .setMemberEpoch(1));
+    }
+
+    @Test
+    void memberWithAWideAssignmentSendsItsFirstHeartbeatsEarly() {
+        joined(IntStream.range(0, 100_000).boxed().toArray(Integer[]::new));
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(member.nextNs(nowNs)).isEqualTo(nowNs + SECOND / 10);
+            nowNs = member.nextNs(nowNs);
+            sends();
+            member.onResponse(call, respond(1), nowNs);
+        }
+
+        assertThat(member.nextNs(nowNs)).isEqualTo(nowNs + INTERVAL_MS * 1_000_000L);
     }
 
     @Test
