@@ -262,7 +262,6 @@ public abstract class AssignedGroup implements ConsumerGroup {
         return subscriptions;
     }
 
-    /** Returns the topics that at least one member subscribes to by name. */
     @Override
     public boolean isOversized() {
         return transientState().assignmentRejected && epoch != assignmentEpoch;

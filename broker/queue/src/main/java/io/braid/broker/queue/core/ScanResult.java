@@ -51,9 +51,9 @@ public final class ScanResult {
         items[(size - 1) * WIDTH + COUNT_AND_BYTES] += 1L << Integer.SIZE;
     }
 
-    /** Sets the offset after the last record of a view that retention has deleted. */
-    public void expiryStamp(long offset) {
-        expiryStamp = offset;
+    /** Sets the stamp of the latest expiry of a view's records from the scan's start on. */
+    public void expiryStamp(long stamp) {
+        expiryStamp = stamp;
     }
 
     long expiryStamp() {
