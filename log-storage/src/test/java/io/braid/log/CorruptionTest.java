@@ -207,7 +207,8 @@ class CorruptionTest {
             log.kill(temp.resolve("killed"));
 
             assertThat(log.events.corruptions).isEmpty();
-            assertThat(Files.readString(log.path.resolve("shards/0/deleted"))).startsWith("lsns=1-2\nversion=1\ncrc=");
+            assertThat(Files.readString(log.path.resolve("shards/0/deleted")))
+                    .isEqualTo("lsns=1-2\nversion=1\ncrc=6cb9cd07\n");
         }
     }
 

@@ -112,7 +112,8 @@ class RewritingTest {
         log.log.rollActive();
         long deadlineMs = log.nowMs + 10 * hourMs;
         settle();
-        assertThat(Files.readString(log.path.resolve("shards/0/dead-since"))).matches("dead.\\d+-0=\\d+\ncrc=.{8}\n");
+        assertThat(Files.readString(log.path.resolve("shards/0/dead-since")))
+                .isEqualTo("dead.1-0=1120000\ncrc=f4b9ddf6\n");
 
         while (log.nowMs < deadlineMs + 2 * hourMs) {
             if (log.nowMs < deadlineMs) {

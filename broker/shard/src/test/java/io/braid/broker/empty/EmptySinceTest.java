@@ -52,8 +52,7 @@ class EmptySinceTest {
         new EmptySinceFile(dir).save(table, 116);
         byte[] bytes = Files.readAllBytes(dir.resolve("empty-topics"));
         assertThat(HexFormat.of().formatHex(bytes))
-                .startsWith("00000001" + "00000001" + "0000000000000007" + "0000000000000010")
-                .hasSize(56);
+                .isEqualTo("00000001" + "00000001" + "0000000000000007" + "0000000000000010" + "012b4429");
         assertThat(new EmptySinceFile(dir).read(1, 0).get(7)).isEqualTo(-16);
         assertThat(new EmptySinceFile(dir).read(0, 0).size()).isZero();
 

@@ -3,6 +3,12 @@ package io.braid.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.controller.MetadataVersion;
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.PoolClass;
+import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
@@ -13,6 +19,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +109,40 @@ class LogDirectoriesTest {
         assertThat(directories.allFailed()).isFalse();
         assertThat(directories.indexOf(99)).as("a new shard").isZero();
         Files.move(dir.resolve("away"), dir.resolve("b"));
+    }
+
+    @Test
+    void heldShardsKeepTheirFormat() throws Exception {
+        LogDirectories directories = directories("a");
+        var broker = new BrokerImage(
+                1,
+                1,
+                Uuid.ZERO_UUID,
+                "",
+                directories.directoryIds(),
+                List.of(),
+                Optional.empty(),
+                MetadataVersion.supported(),
+                false);
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.BrokerRegistered(broker));
+        records.add(new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 2, false));
+        for (int id = 0; id < 3; id++) {
+            int inSync = id == 1 ? 2 : 1;
+            records.add(new MetadataRecord.ShardChanged(
+                    new ShardImage(id, List.of(1, 2), List.of(inSync), inSync, 0, 0, inSync)));
+        }
+        new HeldShards(1, directories).apply(ClusterImage.EMPTY.apply(1, records));
+
+        Path file = dir.resolve("a/held-shards");
+        String pinned = "shards=0,2\nversion=1\ncrc=33e4ce74\n";
+        assertThat(Files.readString(file)).isEqualTo(pinned);
+        assertThat(List.of(0, 1, 2))
+                .filteredOn(new HeldShards(1, directories)::contains)
+                .containsExactly(0, 2);
+
+        Files.writeString(file, pinned.replace("0,2", "1,2"));
+        assertThat(List.of(0, 1, 2)).noneMatch(new HeldShards(1, directories)::contains);
     }
 
     private LogDirectories directories(String... names) throws Exception {
