@@ -219,6 +219,14 @@ public final class ProducerTable {
         rows.setInt(row, FIRST_SEQUENCE, sequence);
     }
 
+    /** Sets a first sequence that the batches in this log do not show. Checkpoints store it, but a replay does not restore it. */
+    public void correctFirstSequence(int partitionRow, int row, int sequence) {
+        if (sequence != firstSequence(row)) {
+            setFirstSequence(row, sequence);
+            onChanged(partitionRow, row);
+        }
+    }
+
     private int allocate() {
         if (firstFree == NONE) {
             rows.ensure(limit + 1);

@@ -34,11 +34,27 @@ public final class MoveRequest extends ReplicationMessage {
             int leaderEpoch,
             byte[] batches,
             boolean flush,
-            Optional<Handover> handover) {}
+            Optional<Handover> handover) {
+        private Chunk with(List<Sequences> sequences) {
+            return new Chunk(
+                    round,
+                    fromOffset,
+                    endOffset,
+                    logStartOffset,
+                    mirroredEnd,
+                    leaderEpoch,
+                    batches,
+                    flush,
+                    handover.map(last -> new Handover(last.writers(), last.state(), sequences)));
+        }
+    }
 
-    /** The producers of the partition's open transactions, and the state of its queues. */
+    /** The producers of the partition's open transactions, the state of its queues, and its recent sequences. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Handover(List<Writer> writers, byte[] state) {}
+    public record Handover(List<Writer> writers, byte[] state, List<Sequences> sequences) {}
+
+    /** The sequences of a producer that the partition has appended without a gap. */
+    public record Sequences(long producerId, short epoch, int first, int last) {}
 
     public record Writer(String transactionalId, long producerId, short producerEpoch) {}
 
@@ -116,6 +132,27 @@ public final class MoveRequest extends ReplicationMessage {
         chunk = in.readBoolean() ? Optional.of(readChunk(in)) : Optional.empty();
     }
 
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        List<Sequences> carried =
+                chunk.flatMap(Chunk::handover).map(Handover::sequences).orElse(List.of());
+        if (!carried.isEmpty()) {
+            out.writeList(carried, (to, sequences) -> {
+                to.writeVarlong(sequences.producerId());
+                to.writeSigned(sequences.epoch());
+                to.writeVarint(sequences.first());
+                to.writeVarint(sequences.last());
+            });
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        List<Sequences> carried = in.readList(from ->
+                new Sequences(from.readVarlong(), (short) from.readSigned(), from.readVarint(), from.readVarint()));
+        chunk = chunk.map(present -> present.with(carried));
+    }
+
     private Chunk readChunk(ByteReader in) {
         return new Chunk(
                 in.readVarlong(),
@@ -137,6 +174,7 @@ public final class MoveRequest extends ReplicationMessage {
     private Handover readHandover(ByteReader in) {
         return new Handover(
                 in.readList(from -> new Writer(from.readString(), from.readVarlong(), (short) from.readVarint())),
-                copyPayload(in));
+                copyPayload(in),
+                List.of());
     }
 }

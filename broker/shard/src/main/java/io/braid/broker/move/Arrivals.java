@@ -165,6 +165,7 @@ final class Arrivals {
             respond.accept(new MoveResponse(Errors.INVALID_TXN_STATE));
             return;
         }
+        FirstSequences.apply(host.log().producers(), row(key), handover.sequences());
         CompletableFuture<Void> joined =
                 CompletableFuture.allOf(writers.stream().map(host::join).toArray(CompletableFuture<?>[]::new));
         CompletableFuture<Void> stored =

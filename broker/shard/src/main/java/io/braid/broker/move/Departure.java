@@ -213,7 +213,11 @@ final class Departure extends MoveTask {
         host.appendPending(nowMs);
         after(
                 suspended.thenCombine(host.committed(), (state, ignored) -> state),
-                (state, laterMs) -> copy(writers().map(writers -> new Handover(writers, state))));
+                (state, laterMs) -> copy(writers()
+                        .map(writers -> new Handover(
+                                writers,
+                                state,
+                                FirstSequences.collect(host.log().producers(), row())))));
     }
 
     /** Copies the next chunk, and adds the handover if that chunk is the last. */

@@ -199,8 +199,8 @@ class DepartureTest {
     void targetFsyncsOnRequestAndForQueueState(boolean queues) throws IOException {
         int copy = PartitionKey.FIRST_MOVED + 1;
         relocate(Relocation.at(0, 1).movingTo(0, false).begun(copy, 0));
-        var handover =
-                Optional.of(new MoveRequest.Handover(List.of(), new byte[1])).filter(any -> queues);
+        var handover = Optional.of(new MoveRequest.Handover(List.of(), new byte[1], List.of()))
+                .filter(any -> queues);
         var chunk = new MoveRequest.Chunk(1, 0, 1, 0, 0, 0, surroundings.chunk.batches(), !queues, handover);
         List<MoveResponse> responses = new ArrayList<>();
         source.host
@@ -222,7 +222,7 @@ class DepartureTest {
     void targetMarksTheLastBatchesWithoutDelayingTheHandover() throws IOException {
         int copy = PartitionKey.FIRST_MOVED + 1;
         relocate(Relocation.at(0, 1).movingTo(0, false).begun(copy, 0));
-        var handover = Optional.of(new MoveRequest.Handover(List.of(), new byte[0]));
+        var handover = Optional.of(new MoveRequest.Handover(List.of(), new byte[0], List.of()));
         var chunk = new MoveRequest.Chunk(1, 0, 1, 0, 0, 0, surroundings.chunk.batches(), false, handover);
         List<MoveResponse> responses = new ArrayList<>();
         source.host

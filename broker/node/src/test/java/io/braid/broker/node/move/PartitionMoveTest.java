@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.NodeInternals;
 import io.braid.broker.node.NumberedRecords;
+import io.braid.broker.node.RawConnection;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
@@ -38,9 +39,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -129,6 +139,58 @@ class PartitionMoveTest {
             send(producer, "deleted", "d");
         }
         assertThat(read("deleted")).extracting(ConsumerRecord::offset).containsExactly(3L);
+    }
+
+    @Test
+    void retryOfADeletedBatchSucceedsAfterAMoveOnlyIfItWasAppended() throws Exception {
+        cluster.createTopic("retried", 1, Map.of());
+        for (int sequence = 0; sequence < 3; sequence++) {
+            assertThat(produce("retried", sequence)).isEqualTo(Errors.NONE);
+        }
+        for (long logStart = 2; logStart <= 3; logStart++) {
+            deleteBefore("retried", logStart);
+            moves.move("retried", 0);
+            assertThat(produce("retried", 1)).isEqualTo(Errors.NONE);
+            assertThat(produce("retried", 4)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
+        assertThat(read("retried")).isEmpty();
+    }
+
+    @Test
+    void retryOfACompactedBatchSucceedsAfterAMove() throws Exception {
+        cluster.createTopic(
+                "gaps", 1, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "100", "segment.ms", "100"));
+        for (int sequence = 0; sequence < 3; sequence++) {
+            assertThat(produce("gaps", sequence)).isEqualTo(Errors.NONE);
+        }
+        awaitValues("gaps", "2");
+        moves.move("gaps", 0);
+        assertThat(produce("gaps", 1)).isEqualTo(Errors.NONE);
+        assertThat(read("gaps")).extracting(ConsumerRecord::offset).containsExactly(2L);
+    }
+
+    /** Sends one producer's batch until the result is final. All records have the same key. */
+    private static Errors produce(String topic, int sequence) {
+        var record = new SimpleRecord(System.currentTimeMillis(), new byte[1], Utils.utf8(Integer.toString(sequence)));
+        var batch = MemoryRecords.withIdempotentRecords(Compression.NONE, 1_000_000, (short) 0, sequence, record);
+        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData()
+                        .setName(topic)
+                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(batch))));
+        Callable<Errors> attempt = () -> {
+            try (RawConnection connection = new RawConnection(cluster.node(Math.max(1, leaderOf(topic))))) {
+                ProduceResponseData response = connection.call(ApiKeys.PRODUCE, 9, request);
+                return Errors.forCode(response.responses()
+                        .iterator()
+                        .next()
+                        .partitionResponses()
+                        .get(0)
+                        .errorCode());
+            }
+        };
+        return Waits.await("a final result")
+                .until(attempt, error -> !(error.exception() instanceof RetriableException));
     }
 
     @Test
