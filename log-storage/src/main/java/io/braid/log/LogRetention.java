@@ -25,17 +25,17 @@ final class LogRetention implements RetentionChecks {
     RetentionScan scan(RetentionProgress since, int leaderEpoch) {
         ActiveSegmentManager tail = log.tail();
         int active = log.active().map(Segment::ordinal).orElse(-1);
-        return new PartitionRetention(
-                new PartitionRetention.View(
-                        log.snapshot(),
-                        log.index(),
-                        log.segments().list(),
-                        tail.firstUnsealed(),
-                        log.views().partitions(),
-                        log.views().entries().offsets()),
-                since,
-                leaderEpoch,
-                shortestMs -> tail.capRoll(active, shortestMs));
+        return new PartitionRetention(view(), since, leaderEpoch, shortestMs -> tail.capRoll(active, shortestMs));
+    }
+
+    PartitionRetention.View view() {
+        return new PartitionRetention.View(
+                log.snapshot(),
+                log.index(),
+                log.segments().list(),
+                log.tail().firstUnsealed(),
+                log.views().partitions(),
+                log.views().entries().offsets());
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.braid.log.read.PartitionViews;
 import io.braid.log.recovery.LogRecovery;
 import io.braid.log.recovery.LogTag;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.log.retention.PartitionRetention;
 import io.braid.log.retention.ReclaimSignal;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionProgress;
@@ -460,6 +461,11 @@ public final class SharedLog implements AutoCloseable {
     /** Returns the log's retention checks, each of which follows the changes since the last. */
     public RetentionChecks retentionChecks() {
         return retention;
+    }
+
+    /** Returns a snapshot for {@link io.braid.log.retention.ExpiryMarks#of}. */
+    public PartitionRetention.View retentionView() {
+        return retention.view();
     }
 
     /** Returns a retention scan that is independent of earlier checks. */

@@ -29,7 +29,6 @@ import io.braid.broker.scan.ListMatchesHandler;
 import io.braid.broker.scan.LocateOffsetsHandler;
 import io.braid.broker.scan.ScanFetchHandler;
 import io.braid.broker.scan.ScanService;
-import io.braid.broker.view.ExpiryKeys;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
@@ -105,7 +104,7 @@ final class DataRole implements Component {
                 node.clients().responses(),
                 quotas::readQuota,
                 node.metrics().traffic(),
-                new ExpiryKeys(),
+                node.shards().expiryKeys(),
                 fetch.skipped());
         scan = new ScanFetchHandler(scans);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.view.ExpiryKeys;
+import io.braid.broker.shard.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
-import io.braid.broker.view.ExpiryKeys;
+import io.braid.broker.shard.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;

@@ -10,6 +10,7 @@ import io.braid.log.read.PartitionViews;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +34,7 @@ public final class ExpiryMarks {
         List<Integer> including(Uuid topic, int storedAs, long offset);
     }
 
-    private record Expired(PartitionView partition, BatchLocation batch, long indexedLsn) {
+    private record Expired(PartitionView partition, BatchLocation batch, long indexedLsn, long lastOffset) {
         boolean follows(Expired other) throws IOException {
             if (indexedLsn >= 0 || other.indexedLsn >= 0) {
                 return lsn() > other.lsn();
@@ -68,6 +69,23 @@ public final class ExpiryMarks {
         this.selections = selections;
     }
 
+    /** Returns the marks for log start offsets that no retention check of this log has chosen. */
+    public static List<LogStartAdvance> of(
+            List<LogStartAdvance> deletions, PartitionRetention.View log, Selections selections) throws IOException {
+        ExpiryMarks marks = new ExpiryMarks(log.views(), log.offsets(), selections);
+        List<LogStartAdvance> found = new ArrayList<>();
+        try (TableReader partitions = log.tables().reader()) {
+            for (LogStartAdvance one : deletions) {
+                PartitionState state = partitions.find(one.topicIdMsb(), one.topicIdLsb(), one.partition());
+                if (state != null && state.logStartOffset() < Math.min(one.newLogStart(), state.nextOffset())) {
+                    marks.add(state, log.index().of(state), Math.min(one.newLogStart(), state.nextOffset()));
+                }
+            }
+            marks.drainTo(found, partitions);
+        }
+        return found;
+    }
+
     public static boolean isMark(LogStartAdvance advance) {
         return advance.topicIdMsb() == TOPIC.getMostSignificantBits();
     }
@@ -78,8 +96,9 @@ public final class ExpiryMarks {
 
     /** Notes that a partition's records below an offset have expired. */
     void add(PartitionState state, PartitionIndex index, long newLogStart) throws IOException {
-        List<Integer> keys = selections.including(state.topicId(), state.partition(), newLogStart - 1);
-        if (keys.isEmpty()) {
+        if (selections
+                .including(state.topicId(), state.partition(), newLogStart - 1)
+                .isEmpty()) {
             return;
         }
         PartitionView partition = views.of(state);
@@ -89,8 +108,9 @@ public final class ExpiryMarks {
             return;
         }
         BatchCursor row = index.from(batch.baseOffset());
-        Expired expired = new Expired(partition, batch, row.next() ? row.lsn() : -1);
-        for (int key : keys) {
+        long lastOffset = Math.min(batch.lastOffset(), newLogStart - 1);
+        Expired expired = new Expired(partition, batch, row.next() ? row.lsn() : -1, lastOffset);
+        for (int key : selections.including(state.topicId(), state.partition(), lastOffset)) {
             if (!last.containsKey(key) || expired.follows(last.get(key))) {
                 last.put(key, expired);
             }
@@ -101,7 +121,7 @@ public final class ExpiryMarks {
     void drainTo(List<LogStartAdvance> advances, TableReader partitions) throws IOException {
         for (Map.Entry<Integer, Expired> mark : last.entrySet()) {
             BatchLocation batch = mark.getValue().batch();
-            long end = offsets.of(mark.getValue().lsn()) + batch.lastOffset() - batch.baseOffset() + 1;
+            long end = offsets.of(mark.getValue().lsn()) + mark.getValue().lastOffset() - batch.baseOffset() + 1;
             int key = mark.getKey();
             ExpiryHistory history = histories.get(key);
             if (history == null) {

@@ -3,7 +3,7 @@ package io.braid.broker.scan;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
-import io.braid.broker.view.ExpiryKeys;
+import io.braid.broker.shard.ExpiryKeys;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.LogOrderReader;

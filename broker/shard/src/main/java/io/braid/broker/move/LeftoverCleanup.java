@@ -50,8 +50,20 @@ final class LeftoverCleanup extends MoveTask {
             // A failed response has the offset 0, and the next cleanup asks again.
             after(
                     environment.send(new MoveRequest(key.topicId(), home, Optional.empty())),
-                    (response, laterMs) ->
-                            deleteBelow(Math.max(leftover.viewFrom(), response.logStartOffset()), laterMs));
+                    (response, laterMs) -> follow(response.logStartOffset(), laterMs));
+        }
+    }
+
+    private void follow(long homeStart, long nowMs) {
+        int row = row();
+        if (row >= 0
+                && homeStart
+                        > Math.max(
+                                leftover.viewFrom(),
+                                host.replica().copies().position(row).logStartOffset())) {
+            after(host.markExpired(row, homeStart), (ignored, laterMs) -> deleteBelow(homeStart, laterMs));
+        } else {
+            deleteBelow(Math.max(leftover.viewFrom(), homeStart), nowMs);
         }
     }
 

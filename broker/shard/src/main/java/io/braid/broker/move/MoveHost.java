@@ -51,6 +51,9 @@ public interface MoveHost {
     /** Appends a copy, and completes when it has a result. */
     CompletableFuture<Void> append(PartitionCopy copy, long nowMs);
 
+    /** Appends the expiry marks for a copy's records below an offset, before {@link #retire} deletes them. */
+    CompletableFuture<Void> markExpired(int row, long logStartOffset);
+
     /** Marks a copy as unused and raises its log start offset. Returns false if the log rejected that. */
     boolean retire(int row, long logStartOffset, long nowMs);
 

@@ -95,6 +95,7 @@ final class OpenShards {
                 new StateCounters(),
                 () -> services.get().moves(),
                 moveReaders,
+                new ExpiryKeys(),
                 () -> keyPolicy);
     }
 
@@ -108,6 +109,10 @@ final class OpenShards {
 
     StateCounters counters() {
         return context.counters();
+    }
+
+    ExpiryKeys expiryKeys() {
+        return context.expiryKeys();
     }
 
     void start() {

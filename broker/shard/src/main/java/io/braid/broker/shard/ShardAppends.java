@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The path of a shard's appends, from admission to response. An append may wait for its key ({@link KeyedAppend}), then for its rows or a flush
- * ({@link ParkedAppends}), then for a handover ({@link ShardMoves}), then for a leader
+ * ({@link ParkedAppends}), then for expiry marks ({@link LinkAppends}), then for a handover ({@link ShardMoves}), then for a leader
  * change ({@link HeldAppends}), and then for its transaction
  * ({@link TransactionParticipant}). At the end of the poll it is appended, unless its topic is closed
  * ({@link ClosedTopics}), and waits for its commit ({@link Acknowledgements}).
@@ -27,6 +27,7 @@ final class ShardAppends {
     private final TransactionParticipant transactions;
     private final ClosedTopics closed;
     private final ParkedAppends parked;
+    private final LinkAppends links;
     private final HeldAppends held;
     private final Acknowledgements acks;
     private final LeaderIsolation isolation;
@@ -42,6 +43,7 @@ final class ShardAppends {
             ShardReplica replica,
             TransactionParticipant transactions,
             ClosedTopics closed,
+            FollowedDeletions followed,
             StateCounters counters) {
         this.host = host;
         this.log = host.log();
@@ -49,6 +51,7 @@ final class ShardAppends {
         this.transactions = transactions;
         this.closed = closed;
         this.parked = new ParkedAppends(log, replica, host::readRows, counters, this::proceed);
+        this.links = new LinkAppends(host, replica, followed, this::awaitHandover);
         this.held = new HeldAppends(replica);
         this.acks = new Acknowledgements(replica);
         this.isolation = new LeaderIsolation(replica);
@@ -83,6 +86,16 @@ final class ShardAppends {
 
     /** Queues batches, which are appended at the end of this poll with all others for this shard. */
     void proceed(AppendTask task, long nowMs) {
+        if (!host.offline()
+                && !task.appends().isEmpty()
+                && task.appends().get(0).isFromLink()) {
+            links.add(task, nowMs);
+        } else {
+            awaitHandover(task, nowMs);
+        }
+    }
+
+    void awaitHandover(AppendTask task, long nowMs) {
         if (host.offline() || !host.moves().holds(task, nowMs)) {
             awaitLeader(task, nowMs);
         }
@@ -286,12 +299,14 @@ final class ShardAppends {
         acks.expire(nowMs);
         transactions.tick(nowMs);
         parked.tick(nowMs);
+        links.poll(nowMs);
         held.tick(nowMs, task -> awaitLeader(task, nowMs));
     }
 
     /** Fails the waiting appends after another broker was elected. Call {@link #settleHeld} for the held ones. */
     void onLeadLost() {
         acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
+        links.rejectAll(Errors.NOT_LEADER_OR_FOLLOWER);
         parked.rejectAll(Errors.NOT_LEADER_OR_FOLLOWER);
         internalRows.clear();
         held.onLeadLost();
@@ -305,6 +320,7 @@ final class ShardAppends {
         held.rejectAll();
         transactions.onLeadLost(error);
         host.moves().onLeadLost(error);
+        links.rejectAll(error);
         parked.rejectAll(error);
     }
 }

@@ -65,6 +65,7 @@ final class ShardHost implements TransactionParticipant.Host {
             StateCounters counters,
             Supplier<MoveEnvironment> moves,
             Executor moveReaders,
+            ExpiryKeys expiryKeys,
             Supplier<KeyIndexPolicy> keyPolicy) {}
 
     private final int shardId;
@@ -121,7 +122,8 @@ final class ShardHost implements TransactionParticipant.Host {
                 this, store, () -> context.moves().get().image(), context.background(), deletions);
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
-        this.appends = new ShardAppends(this, replica, transactions, closed, context.counters());
+        FollowedDeletions followed = new FollowedDeletions(this, replica, context);
+        this.appends = new ShardAppends(this, replica, transactions, closed, followed, context.counters());
         this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
         ShardMoves.Reader reader = (row, from, end, maxBytes) ->
                 MovedBatches.read(log.view(row), from, end, maxBytes, context.moveReaders());
@@ -130,7 +132,13 @@ final class ShardHost implements TransactionParticipant.Host {
                 store,
                 replica,
                 transactions,
-                new ShardMoves.Paths(reader, context.moveReaders(), appends::add, appends::proceed, flush::flushed),
+                new ShardMoves.Paths(
+                        reader,
+                        context.moveReaders(),
+                        appends::add,
+                        appends::awaitHandover,
+                        flush::flushed,
+                        followed::mark),
                 context.moves().get());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(

@@ -12,6 +12,7 @@ import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.CopyKey;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.index.PartitionKey;
+import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -51,13 +53,15 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
      * @param append receives the copies of moves, like a client's appends
      * @param proceed receives each held append again, and must pass it to {@link #holds} first
      * @param flush see {@link MoveHost#flushed}
+     * @param mark see {@link MoveHost#markExpired}
      */
     public record Paths(
             Reader reader,
             Executor readers,
             ObjLongConsumer<AppendTask> append,
             ObjLongConsumer<AppendTask> proceed,
-            Supplier<CompletableFuture<Void>> flush) {}
+            Supplier<CompletableFuture<Void>> flush,
+            Function<List<LogStartAdvance>, CompletableFuture<Void>> mark) {}
 
     private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
 
@@ -290,6 +294,17 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         CompletableFuture<Void> done = new CompletableFuture<>();
         paths.append().accept(new AppendTask(List.of(copy.asAppend()), true, () -> done.complete(null)), nowMs);
         return done;
+    }
+
+    @Override
+    public CompletableFuture<Void> markExpired(int row, long logStartOffset) {
+        PartitionTable partitions = log.partitions();
+        return paths.mark()
+                .apply(List.of(new LogStartAdvance(
+                        partitions.topicIdMsb(row),
+                        partitions.topicIdLsb(row),
+                        partitions.partition(row),
+                        logStartOffset)));
     }
 
     @Override

@@ -113,6 +113,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return open.transactionLimit();
     }
 
+    public ExpiryKeys expiryKeys() {
+        return open.expiryKeys();
+    }
+
     public StateCounters counters() {
         return open.counters();
     }

@@ -1,6 +1,7 @@
 package io.braid.broker.view;
 
 import io.braid.broker.config.ViewRecords;
+import io.braid.broker.shard.ExpiryKeys;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;

@@ -10,6 +10,7 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -83,7 +85,7 @@ class DepartureTest {
 
         @Override
         public CompletableFuture<MoveResponse> send(MoveRequest request) {
-            chunk = request.chunk().orElseThrow();
+            chunk = request.chunk().orElse(null);
             response = new CompletableFuture<>();
             return response;
         }
@@ -254,6 +256,33 @@ class DepartureTest {
 
         source.fsync();
         assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Release.class);
+    }
+
+    @Test
+    void leftoverMarksTheRecordsThatItsHomeHasDeleted() {
+        TopicImage topic = surroundings.image.topic(TOPIC).orElseThrow();
+        apply(
+                new MetadataRecord.ClusterCreated("cluster", MetadataVersion.LATEST),
+                new MetadataRecord.TopicCreated(new TopicImage(
+                        new Uuid(3, 3),
+                        "view",
+                        1,
+                        false,
+                        Placements.of(new Placement(0, 0, 0, 1, 2)),
+                        Configs.of(Map.of(TopicImage.VIEW_OF, "t")))));
+        long second = source.log().entries().offsets().of(source.log().nextLsn() - 2);
+        relocate(topic.relocation(0).switched(0, 3));
+        pass(60_000);
+
+        surroundings.response.complete(new MoveResponse(2, 3, 0));
+        source.settle();
+        replicate();
+
+        assertThat(follower.expiryMark(ExpiryKeys.ofView("t"))).isEqualTo(second + 1);
+        assertThat(follower.log()
+                        .partitions()
+                        .logStartOffset(follower.log().partitions().find(1, 2, 0)))
+                .isEqualTo(2);
     }
 
     @Test

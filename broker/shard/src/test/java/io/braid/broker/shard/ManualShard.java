@@ -21,6 +21,7 @@ import io.braid.log.disk.DocumentQueue;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.SharedMemory;
 import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.state.StateBudget;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
@@ -97,6 +98,7 @@ final class ManualShard implements AutoCloseable {
                         counters,
                         () -> moves,
                         reads::add,
+                        new ExpiryKeys(),
                         () -> KeyIndexPolicy.NONE));
         thread.add(host);
     }
@@ -133,6 +135,11 @@ final class ManualShard implements AutoCloseable {
 
     SharedLog log() {
         return host.log();
+    }
+
+    long expiryMark(int key) {
+        int row = log().partitions().find(ExpiryMarks.TOPIC.getMostSignificantBits(), 0, key);
+        return row < 0 ? 0 : log().partitions().logStartOffset(row);
     }
 
     /** Runs the shard thread until it is idle. */

@@ -4,6 +4,7 @@ import static io.braid.broker.shard.replica.TestBatches.PRODUCER;
 import static io.braid.broker.shard.replica.TestBatches.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.move.MoveWork;
 import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
@@ -11,6 +12,13 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
@@ -36,7 +44,14 @@ class MirrorShardAccessTest {
 
     @BeforeEach
     void lead() throws Exception {
-        shard = new ManualShard(root, 1);
+        TopicImage wide =
+                new TopicImage(TOPIC, "t", 300, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
+        ClusterImage image = ClusterImage.EMPTY.apply(
+                1,
+                List.of(
+                        new MetadataRecord.ClusterCreated("cluster", MetadataVersion.LATEST),
+                        new MetadataRecord.TopicCreated(wide)));
+        shard = new ManualShard(root, 1, new WithoutMoves(image, new MoveWork(), null));
         shard.assign(ManualShard.assignment(1, 2, 1));
     }
 
@@ -69,6 +84,43 @@ class MirrorShardAccessTest {
         assertThat(results.get(0).error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(results.get(1).values()).containsExactly(copy.position(), CopyPosition.EMPTY);
         assertThat(shard.log().partitions().cachedRows()).isZero();
+    }
+
+    @Test
+    void deletionIsMarkedToTheRecordAndLaterCopiesKeepTheirOrder() {
+        apply(copy(0, 0, sequenced(0, 0, 5)));
+        long end = shard.log().entries().offsets().of(shard.log().nextLsn());
+
+        PartitionCopy last = apply(copy(0, 5, sequenced(5, 5, 1)).logStart(3), copy(0, 6, sequenced(6, 6, 1)));
+
+        assertThat(last.position().logStartOffset()).isEqualTo(3);
+        assertThat(last.position().endOffset()).isEqualTo(7);
+        assertThat(shard.expiryMark(ExpiryKeys.ofTopic(TOPIC))).isEqualTo(end - 2);
+    }
+
+    @Test
+    void copyWaitsForItsMarkOnlyUntilATimeout() {
+        PartitionCopy copy = awaitingMark();
+        shard.advance(LinkAppends.MAX_WAIT_MS);
+        assertThat(copy.position().logStartOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void copyThatWaitsForItsMarkFailsWithTheLeadership() {
+        PartitionCopy copy = awaitingMark();
+        shard.assign(ManualShard.assignment(2, 3, 1, 2));
+        shard.settle();
+        assertThat(copy.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(shard.expiryMark(ExpiryKeys.ofTopic(TOPIC))).isZero();
+    }
+
+    private PartitionCopy awaitingMark() {
+        apply(copy(0, 0, sequenced(0, 0, 5)));
+        PartitionCopy copy = copy(0, 5).logStart(3);
+        shard.submit(new AppendTask(List.of(copy.asAppend()), true, () -> {}));
+        shard.poll();
+        assertThat(copy.position()).isNull();
+        return copy;
     }
 
     @Test

@@ -95,6 +95,26 @@ class UnattendedStandbyTest extends MirrorFixture {
     }
 
     @Test
+    void readerIsWarnedIfTheSourceDeletesItsUnreadRecords() throws Exception {
+        String path = records("overtaken.a");
+        createAtSource("overtaken.a", 300, Map.of());
+        east.post(path, "{'partition': 0, 'value': 'read'}");
+        createLink("overtaken");
+        awaitValues("overtaken.a", "read");
+        String behind = west.get(path).json().path("cursor").asText();
+        east.post(path, "{'partition': 0, 'value': 'missed'}");
+        awaitValues("overtaken.a", "read", "missed");
+        String current = west.get(path).json().path("cursor").asText();
+
+        purge("overtaken.a");
+        east.post(path, "{'partition': 0, 'value': 'later'}");
+        awaitValues("overtaken.a", "later");
+
+        assertThat(west.get(path + "?from=" + current).text()).doesNotContain("RECORDS_DELETED");
+        assertThat(west.get(path + "?from=" + behind).text()).contains("RECORDS_DELETED");
+    }
+
+    @Test
     void copyCanBeTiered() throws Exception {
         write(east, "tiered.a", "archived");
         createLink("tiered");

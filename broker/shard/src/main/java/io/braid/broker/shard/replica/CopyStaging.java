@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.CopyNote;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionTable;
@@ -119,6 +120,21 @@ public final class CopyStaging {
         } finally {
             clear();
         }
+    }
+
+    /** Returns the log start offsets that a mirror link's appends would raise. */
+    public List<LogStartAdvance> deletionsOf(List<PartitionAppend> appends) {
+        List<LogStartAdvance> deletions = new ArrayList<>();
+        for (PartitionAppend append : appends) {
+            Uuid id = append.topicId();
+            long start = append.copy().logStartOffset();
+            int row = start > 0 ? leader.find(id, append.partition()) : -1;
+            if (row >= 0 && start > store.partitions().logStartOffset(row) && append.acceptsCopies()) {
+                deletions.add(new LogStartAdvance(
+                        id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition(), start));
+            }
+        }
+        return deletions;
     }
 
     void enqueue(PartitionCopy copy) {

@@ -71,6 +71,11 @@ public final class PartitionAppend {
         return copy;
     }
 
+    /** Returns whether a mirror link has submitted this append. */
+    public boolean isFromLink() {
+        return copy != null && !copy.isMoved() && !copy.isRestored();
+    }
+
     /** Returns whether a move copies these batches from another shard. */
     public boolean isMoved() {
         return copy != null && !copy.isRestored() && partition >= PartitionKey.FIRST_MOVED;

@@ -1,4 +1,4 @@
-package io.braid.broker.view;
+package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.braid.broker.view;
+package io.braid.broker.shard;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
@@ -30,7 +30,7 @@ public final class ExpiryKeys {
 
     private final Map<Integer, Predicate<TopicImage>> scanned = new LinkedHashMap<>(16, 0.75f, true);
 
-    static int ofView(String prefix) {
+    public static int ofView(String prefix) {
         return hash("view " + prefix);
     }
 
@@ -95,7 +95,11 @@ public final class ExpiryKeys {
         @Override
         public List<Integer> including(Uuid topicId, int storedAs, long offset) {
             if (topic == null || !topic.id().equals(topicId)) {
-                load(image.peekTopic(topicId).orElseThrow());
+                TopicImage next = image.peekTopic(topicId).orElse(null);
+                if (next == null) {
+                    return List.of();
+                }
+                load(next);
             }
             int partition = topic.relocations().partitionOf(storedAs);
             Relocation moved = partition < 0 ? null : topic.relocations().get(partition);

@@ -1,0 +1,120 @@
+package io.braid.broker.shard;
+
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.log.disk.LogFullException;
+import io.braid.log.retention.ExpiryMarks;
+import io.braid.log.retention.LogStartAdvance;
+import io.braid.log.retention.PartitionRetention;
+import io.braid.log.table.RowPrefetch;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends the {@link ExpiryMarks} for partitions that follow another log start offset: mirrored partitions, and the
+ * leftovers of moves. The marks precede the deletion in the log, so a failover cannot keep the deletion without them.
+ * Owned by the shard thread.
+ */
+final class FollowedDeletions {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedDeletions.class);
+
+    /** A lookup fails if a merge replaces its files. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private record Request(List<LogStartAdvance> deletions, int leaderEpoch, CompletableFuture<Void> done) {}
+
+    private final ShardHost host;
+    private final ShardReplica replica;
+    private final ShardHost.Context context;
+
+    FollowedDeletions(ShardHost host, ShardReplica replica, ShardHost.Context context) {
+        this.host = host;
+        this.replica = replica;
+        this.context = context;
+    }
+
+    /**
+     * Appends the marks for deletions that the caller appends next. The result completes on the shard thread, and fails if
+     * the log accepts no entries in this leader epoch.
+     */
+    CompletableFuture<Void> mark(List<LogStartAdvance> deletions) {
+        Request request = new Request(deletions, host.leaderEpoch(), new CompletableFuture<>());
+        host.submit(nowMs -> lookUp(request, 1, nowMs));
+        return request.done;
+    }
+
+    private void lookUp(Request request, int attempt, long nowMs) {
+        if (!prepare(request, nowMs)) {
+            return;
+        }
+        ClusterImage image = context.moves().get().image();
+        if (image.metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
+            request.done.complete(null);
+            return;
+        }
+        PartitionRetention.View log = host.log().retentionView();
+        context.moveReaders().execute(() -> {
+            try {
+                List<LogStartAdvance> marks = ExpiryMarks.of(
+                        request.deletions, log, context.expiryKeys().in(image));
+                host.submit(laterMs -> load(request, marks, laterMs));
+            } catch (IOException | RuntimeException e) {
+                host.submit(
+                        attempt < MAX_ATTEMPTS
+                                ? laterMs -> lookUp(request, attempt + 1, laterMs)
+                                : laterMs -> giveUp(request, e));
+            }
+        });
+    }
+
+    /** Lets the deletion proceed, because unreadable records must expire too. */
+    private void giveUp(Request request, Exception cause) {
+        LOG.warn("event=expiry_mark_skipped shard={} reason=\"{}\"", host.shardId(), cause.toString());
+        request.done.complete(null);
+    }
+
+    private void load(Request request, List<LogStartAdvance> marks, long nowMs) {
+        if (marks.isEmpty()) {
+            request.done.complete(null);
+        } else if (prepare(request, nowMs)) {
+            RowPrefetch rows = host.log().prefetch();
+            marks.forEach(
+                    one -> rows.add(one.topicIdMsb(), one.topicIdLsb(), one.partition(), RowPrefetch.NO_PRODUCER));
+            if (rows.isEmpty()) {
+                append(request, marks, rows, nowMs);
+            } else {
+                host.readRows(rows, laterMs -> append(request, marks, rows, laterMs));
+            }
+        }
+    }
+
+    private void append(Request request, List<LogStartAdvance> marks, RowPrefetch rows, long nowMs) {
+        if (!prepare(request, nowMs)) {
+            return;
+        }
+        try {
+            rows.install();
+            replica.appendLogStarts(marks, false, nowMs);
+            host.onControlEntry();
+            request.done.complete(null);
+        } catch (IOException | RuntimeException e) {
+            if (!(e instanceof LogFullException)) {
+                host.goOffline(e);
+            }
+            request.done.completeExceptionally(e);
+        }
+    }
+
+    /** Appends the waiting batches. Fails the request and returns false if its leader epoch has ended. */
+    private boolean prepare(Request request, long nowMs) {
+        host.appendPending(nowMs);
+        if (request.leaderEpoch < 0 || host.leaderEpoch() != request.leaderEpoch) {
+            request.done.completeExceptionally(new IOException("the shard's leader has changed"));
+        }
+        return !request.done.isDone();
+    }
+}
