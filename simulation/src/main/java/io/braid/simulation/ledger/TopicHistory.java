@@ -39,6 +39,10 @@ public final class TopicHistory {
         compactable.add(matches);
     }
 
+    public boolean isCompacted() {
+        return !compactable.isEmpty();
+    }
+
     /** Lets the cluster delete the records below an offset. Call it before the request that permits the deletion. */
     public void allowLogStart(int partition, long offset) {
         logStarts.merge(partition, offset, Math::max);

@@ -60,7 +60,8 @@ public enum Feature {
      * lag.
      *
      * <p>Checks: each record has one offset and one source, and arrives in order, even from added partitions; in the
-     * end, the view and its lookups match the topics.
+     * end, the view and its lookups match the topics, and each shard's expiry mark covers the committed records that have
+     * expired. Marks are not checked with disk faults, the archive, or an old initial {@code metadata.version}.
      */
     VIEWS(ViewWorkload::new),
     /**

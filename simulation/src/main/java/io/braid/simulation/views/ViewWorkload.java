@@ -35,6 +35,7 @@ public final class ViewWorkload implements Workload {
             cluster -> Probes.skip("io.braid.broker.view.SourceHeaders.replaces", false)));
 
     static final String VIEW = "view-of-app";
+    static final String PREFIX = "app.";
     private static final String GROUP = "view-readers";
 
     private final Cluster cluster;
@@ -42,20 +43,24 @@ public final class ViewWorkload implements Workload {
     private final TopicClient client;
     private final ViewOracle oracle;
     private final ViewLookups lookups;
+    private final ExpiryOracle expiry;
     private final BitSet received = new BitSet();
     private TopicWriter writer;
+    /** The records of the latest complete read. */
+    private Set<Write> shown = Set.of();
 
     public ViewWorkload(Cluster cluster) {
         this.cluster = cluster;
         world = cluster.world;
         client = new TopicClient(cluster);
         oracle = new ViewOracle(cluster);
+        expiry = new ExpiryOracle(cluster);
         lookups = new ViewLookups(client, oracle);
     }
 
     @Override
     public void start() throws Exception {
-        client.create(VIEW, -1, Map.of(TopicImage.VIEW_OF, "app."));
+        client.create(VIEW, -1, Map.of(TopicImage.VIEW_OF, PREFIX));
         // The group must read later partitions from their start too, although auto.offset.reset is latest.
         var starts = client.partitions(VIEW).stream()
                 .collect(Collectors.toMap(partition -> partition, partition -> new OffsetAndMetadata(0)));
@@ -64,6 +69,7 @@ public final class ViewWorkload implements Workload {
                 () -> world.succeeds(
                         "reset " + GROUP,
                         cluster.admin().alterConsumerGroupOffsets(GROUP, starts).all()));
+        expiry.onViewCreated();
         world.spawn(GROUP, this::follow);
         writer = new TopicWriter(cluster, "view-writer").keepWriting(cluster.ledger.shared());
     }
@@ -144,6 +150,7 @@ public final class ViewWorkload implements Workload {
                 .map(write -> GROUP + " to receive " + write)
                 .toList());
         client.awaitReads(this::differences);
+        expiry.verify(oracle, shown);
     }
 
     private Stream<Write> owed() {
@@ -160,7 +167,7 @@ public final class ViewWorkload implements Workload {
         List<Sighting> records = client.read(List.of(VIEW)).stream()
                 .map(record -> oracle.onRecord(record, positions))
                 .toList();
-        Set<Write> shown = records.stream().map(Sighting::write).collect(Collectors.toSet());
+        shown = records.stream().map(Sighting::write).collect(Collectors.toSet());
         owed().forEach(write -> world.check(shown.contains(write), "a view skips no record", write::toString));
         List<String> differences = new ArrayList<>();
         records.stream()

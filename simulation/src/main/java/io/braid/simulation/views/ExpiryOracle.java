@@ -1,0 +1,130 @@
+package io.braid.simulation.views;
+
+import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.shard.TransactionParticipant;
+import io.braid.broker.shard.replica.ShardReplica;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.log.retention.ExpiryMarks;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.ledger.Write;
+import io.braid.simulation.views.ViewOracle.Sighting;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+
+/** Checks that each shard's expiry mark covers the committed records that have expired from the view. */
+final class ExpiryOracle {
+    /** The time until every retention check knows the new view. */
+    private static final long SETTLE_MS = 1_000;
+
+    /** The records that DeleteRecords removed from a partition's home. The partition is negative if it is unknown. */
+    private record Purge(int shardId, String topic, int partition, long from, long to) {
+        boolean covers(int shard, Write write) {
+            return shard == shardId
+                    && topic.equals(write.topic.name)
+                    && (partition < 0 || partition == write.partition)
+                    && from <= write.offset()
+                    && write.offset() < to;
+        }
+    }
+
+    private final Cluster cluster;
+    private final World world;
+    private final List<Purge> purges = new ArrayList<>();
+    private final Set<Integer> unreadableShards = new HashSet<>();
+    private final Map<Integer, Long> marks = new HashMap<>();
+    private long sinceMs = Long.MAX_VALUE;
+    private boolean verifying;
+
+    ExpiryOracle(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        Probes.around("io.braid.broker.shard.ShardDeletions.moveLogStart", call -> {
+            cluster.caller()
+                    .flatMap(machine -> cluster.image().topic(call.argument(Uuid.class)))
+                    .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX)
+                            && host(call).leaderEpoch() >= 0)
+                    .ifPresent(topic -> onPurge(topic, call));
+            return call.proceed();
+        });
+        Probes.after("io.braid.broker.shard.FollowedDeletions.giveUp", call -> cluster.caller()
+                .ifPresent(machine -> unreadableShards.add(host(call).shardId())));
+        Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
+            if (verifying && cluster.caller().isPresent() && host(call).leaderEpoch() >= 0) {
+                marks.put(
+                        host(call).shardId(),
+                        logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
+            }
+        });
+    }
+
+    private void onPurge(TopicImage topic, Probes.Call call) {
+        int storedAs = (Integer) call.arguments()[1];
+        long to = (Long) call.arguments()[2];
+        purges.add(new Purge(
+                host(call).shardId(),
+                topic.name(),
+                topic.relocations().partitionOf(storedAs),
+                logStart(call, topic.id(), storedAs),
+                to < 0 ? Long.MAX_VALUE : to));
+    }
+
+    private static TransactionParticipant.Host host(Probes.Call call) {
+        return Probes.read(call.self(), "host", TransactionParticipant.Host.class);
+    }
+
+    private static long logStart(Probes.Call call, Uuid topic, int storedAs) {
+        ShardReplica replica = Probes.read(call.self(), "replica", ShardReplica.class);
+        int row = replica.find(topic, storedAs);
+        return row < 0 ? 0 : replica.logStartOffset(row);
+    }
+
+    /** Starts the check, unless marks may be missing: a corrupt batch gets none, nor does an archived one of a marker's size. */
+    void onViewCreated() {
+        if (cluster.image().metadataVersion() >= MetadataVersion.EXPIRY_MARKS
+                && !world.has("disks")
+                && !world.has("archive")) {
+            sinceMs = world.nowMs() + SETTLE_MS;
+        }
+    }
+
+    /** @param shown the records that the view still has */
+    void verify(ViewOracle oracle, Set<Write> shown) throws Exception {
+        verifying = true;
+        ClusterImage image = cluster.image();
+        TopicImage view = image.topic(ViewWorkload.VIEW).orElseThrow();
+        for (int partition = 0; partition < view.partitionCount(); partition++) {
+            int shard = image.shardOf(view, partition).id();
+            Sighting last = oracle.seen(partition).descendingMap().values().stream()
+                    .filter(seen -> !shown.contains(seen.write()) && needsMark(shard, seen.write()))
+                    .findFirst()
+                    .orElse(null);
+            if (last != null && !unreadableShards.contains(shard)) {
+                world.await("a retention check of shard " + shard, () -> marks.containsKey(shard));
+                world.check(
+                        last.offset() < marks.get(shard),
+                        "an expiry mark covers each expired record",
+                        () -> last + " has expired, but the mark of shard " + shard + " is " + marks.get(shard));
+                world.tally.count("expiry marks checked");
+            }
+        }
+        verifying = false;
+    }
+
+    private boolean needsMark(int shard, Write write) {
+        return write.sentMs >= sinceMs
+                && write.decision.get() == Write.Decision.COMMITTED
+                && cluster.ledger.shared().contains(write.topic)
+                && !write.topic.isCompacted()
+                && write.topic.mayDelete(write)
+                && purges.stream().noneMatch(purge -> purge.covers(shard, write));
+    }
+}
