@@ -150,7 +150,7 @@ class UnavailableShardTest {
     }
 
     @Test
-    void descriptionListsPartitionsOfAvailableShards() {
+    void descriptionListsAvailablePartitionsAndUnavailableShards() {
         ClusterImage image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER, 3);
         List<OpenPartition> available = List.of(new OpenPartition(new Uuid(1, 2), 0));
         OpenPartitions partitions = new OpenPartitions(
@@ -162,6 +162,10 @@ class UnavailableShardTest {
                         : CompletableFuture.failedFuture(new IOException("unreachable")));
         driver.add("t", driver.init("t").response, HEALTHY, LOST, UNREACHABLE);
 
-        assertThat(partitions.of(driver.state("t"))).isCompletedWithValue(available);
+        assertThat(partitions.of(driver.state("t")))
+                .isCompletedWithValue(List.of(
+                        OpenPartition.ofUnavailableShard(LOST),
+                        available.get(0),
+                        OpenPartition.ofUnavailableShard(UNREACHABLE)));
     }
 }
