@@ -56,7 +56,6 @@ public final class LogDirectory implements AutoCloseable {
     private static final String REVISION = "revision";
 
     private static final String LOCK_FILE = ".lock";
-    private static final String CLEAN_FILE = "clean";
     private static final String REHEARSAL_DIRECTORY = "rehearsal";
 
     private final Path path;
@@ -65,7 +64,7 @@ public final class LogDirectory implements AutoCloseable {
     private final SegmentStore store;
     private final FileChannel lockChannel;
     private final Uuid directoryId;
-    private final boolean cleanStart;
+    private final CleanMarker marker;
     private final LogWitness witness;
     private final Map<Integer, SharedLog> open = new ConcurrentHashMap<>();
     private final Set<Integer> recovered = ConcurrentHashMap.newKeySet();
@@ -79,7 +78,7 @@ public final class LogDirectory implements AutoCloseable {
             SegmentStore store,
             FileChannel lockChannel,
             Uuid directoryId,
-            boolean cleanStart,
+            CleanMarker marker,
             LogWitness witness) {
         this.path = state.path();
         this.state = state;
@@ -87,7 +86,7 @@ public final class LogDirectory implements AutoCloseable {
         this.store = store;
         this.lockChannel = lockChannel;
         this.directoryId = directoryId;
-        this.cleanStart = cleanStart;
+        this.marker = marker;
         this.witness = witness;
         this.mergeBudget = new MergeBudget(state.config().rewrite());
     }
@@ -140,13 +139,13 @@ public final class LogDirectory implements AutoCloseable {
             SnapshotSwitch.recover(dir.resolve("shards"));
             boolean created = !Files.exists(dir.resolve(DirectoryState.PROPERTIES_FILE));
             Uuid id = readOrCreateId(dir, runtime);
-            boolean clean = Files.exists(dir.resolve(CLEAN_FILE));
-            LogWitness witness = LogWitness.open(dir, clean || created, memory, runtime);
-            Files.deleteIfExists(dir.resolve(CLEAN_FILE));
+            CleanMarker marker = new CleanMarker(dir);
+            LogWitness witness = LogWitness.open(dir, marker.existed() || created, memory, runtime);
+            marker.delete();
             DurableFiles.force(dir);
             DirectoryState state = new DirectoryState(dir, config, events, runtime, driver);
             state.pollSpace();
-            return new LogDirectory(state, events, store, lock, id, clean, witness);
+            return new LogDirectory(state, events, store, lock, id, marker, witness);
         } catch (IOException e) {
             closeQuietly(lock);
             String reason = Preallocation.isNoSpace(e) ? "the disk is full" : e.toString();
@@ -389,7 +388,15 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Returns whether the previous process closed the directory cleanly. */
     public boolean cleanStart() {
-        return cleanStart;
+        return marker.existed();
+    }
+
+    /**
+     * Returns the shards that had files at the last clean shutdown, and forgets them. Until this call, they are carried
+     * over to the next marker, so that a failed start does not hide a deleted log.
+     */
+    public Set<Integer> takeShardsAtShutdown() {
+        return marker.takeShards();
     }
 
     /** Returns the evidence of whether the logs have lost entries since the broker's last registration. */
@@ -414,8 +421,8 @@ public final class LogDirectory implements AutoCloseable {
                     && !unclean
                     && !state.failed()
                     && witness.isSettled()
-                    && (cleanStart || recovered.containsAll(shardsOnDisk()))) {
-                DurableFiles.writeAtomically(path.resolve(CLEAN_FILE), "");
+                    && (cleanStart() || recovered.containsAll(shardsOnDisk()))) {
+                marker.write(shardsOnDisk());
                 witness.delete();
             }
         } finally {

@@ -265,7 +265,10 @@ record BrokerComponents(
     private static void addMaintenance(BrokerContext node, Lifecycle list) {
         ShardRecovery recovery =
                 new ShardRecovery(node.id(), node.metadata(), node.shards().replication(), node.peers());
-        node.metrics().state().bindRecovery(recovery::missingLogElections);
+        node.metrics()
+                .state()
+                .bindRecovery(
+                        () -> recovery.missingLogElections() + node.shards().lostLogs());
         list.add(recovery);
         list.add(new ExpiredTokens(node.id(), node.metadata(), node.values()));
         list.add(new LoadReporter(node));

@@ -294,7 +294,7 @@ public final class HealthChecks {
                         Alert.ELECTED_WITHOUT_LOG,
                         broker,
                         "a shard continued without the directory of its last in-sync replica, and lacks any records that only that replica had",
-                        "find the shard with event=recovery_election, and copy the missing disk before you mount it again");
+                        "find the shard with event=recovery_election or event=shard_log_missing; copy a missing disk before you mount it again, or restore a deleted log");
             }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(

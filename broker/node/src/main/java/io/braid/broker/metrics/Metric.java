@@ -435,7 +435,7 @@ enum Metric {
             "braid.shard.missing.log.elections",
             Kind.COUNTER,
             "elections",
-            "The number of elections that this broker requested although the directory of the last in-sync replica was missing."),
+            "The number of elections that this broker requested or accepted although the directory of the last in-sync replica was missing."),
     SHARD_DEFECTS(
             "braid.shard.defects",
             Kind.COUNTER,

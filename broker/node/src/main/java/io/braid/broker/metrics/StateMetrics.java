@@ -41,7 +41,7 @@ public final class StateMetrics {
         meters.gauge(Metric.KEY_INDEX_FAILING, () -> totals.get().failing());
     }
 
-    /** Registers the meter of log comparisons. Call once. */
+    /** Registers the meter of elections without the last in-sync log. Call once. */
     public void bindRecovery(LongSupplier missingLogElections) {
         meters.counter(Metric.MISSING_LOG_ELECTIONS, missingLogElections::getAsLong);
     }

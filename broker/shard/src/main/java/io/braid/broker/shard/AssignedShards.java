@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ final class AssignedShards {
     private final FollowNotifier following;
     private final OfflineShards offline;
     private final HeldShards held;
+    private final LongAdder lostLogs = new LongAdder();
     private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
     /** The leader epoch in which each shard accepts writes; absent if it does not. */
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
@@ -90,6 +92,9 @@ final class AssignedShards {
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     void apply(ClusterImage image) {
+        if (latest == null) {
+            directories.takeLostShards(image, brokerId).forEach(this::reportLost);
+        }
         latest = image;
         for (ShardImage shard : image.shards()) {
             boolean mine = isMine(shard);
@@ -113,6 +118,18 @@ final class AssignedShards {
                 .toList()
                 .forEach(id -> remove(image, id));
         held.apply(image);
+    }
+
+    private void reportLost(int shardId) {
+        lostLogs.increment();
+        LOG.error(
+                "event=shard_log_missing shard={} reason=\"its directory was deleted and no other replica is in sync, so the"
+                        + " shard continues without those records; stop its producers and restore it\"",
+                shardId);
+    }
+
+    long lostLogs() {
+        return lostLogs.sum();
     }
 
     /** Returns whether this broker was a shard's last ISR member with a directory that it no longer has. Any thread. */

@@ -1,5 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
@@ -35,6 +37,7 @@ public final class LogDirectories {
     private final Map<Path, Uuid> ids = new LinkedHashMap<>();
     private final Map<Uuid, LogDirectory> usable = new LinkedHashMap<>();
     private final ShardDirectoryMap homes; // guarded by itself
+    private final Set<Integer> foundAtStart;
     private final Set<Uuid> reportedFailed = new HashSet<>(); // Owned by the polling thread.
 
     /**
@@ -79,6 +82,7 @@ public final class LogDirectories {
                 changed |= homes.put(shard, directory.directoryId());
             }
         }
+        this.foundAtStart = Set.copyOf(found.keySet());
         if (changed) {
             save();
         }
@@ -109,6 +113,25 @@ public final class LogDirectories {
                 directory.note(HOMES_NOTE, text);
             }
         }
+    }
+
+    /**
+     * Returns the shards whose files were deleted after the last clean shutdown, if this broker is their only replica or
+     * their last in-sync replica. Later calls return no shards.
+     *
+     * @param image an image in which the broker has registered but is still fenced
+     */
+    List<Integer> takeLostShards(ClusterImage image, int brokerId) {
+        List<Integer> self = List.of(brokerId);
+        return usable.values().stream()
+                .flatMap(directory -> directory.takeShardsAtShutdown().stream())
+                .filter(id -> !foundAtStart.contains(id))
+                .distinct()
+                .flatMap(id -> image.shard(id).stream())
+                .filter(shard -> shard.isr().equals(self) || shard.replicas().equals(self))
+                .map(ShardImage::id)
+                .sorted()
+                .toList();
     }
 
     /** Returns the shards in usable directories. */

@@ -145,6 +145,51 @@ class LogDirectoriesTest {
         assertThat(List.of(0, 1, 2)).noneMatch(new HeldShards(1, directories)::contains);
     }
 
+    @Test
+    void onlyADeletedLogWithoutAnotherInSyncReplicaIsLost() throws Exception {
+        int deleted = 0;
+        int replicated = 1;
+        int moved = 2;
+        int dropped = 3;
+        int unwritten = 5;
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 2, false));
+        directories("a", "b");
+        close();
+        for (int id = 0; id <= unwritten; id++) {
+            int inSync = id == replicated ? 2 : 1;
+            records.add(new MetadataRecord.ShardChanged(
+                    new ShardImage(id, List.of(1, 2), List.of(inSync), inSync, 0, 0, inSync)));
+            if (id != unwritten) {
+                Files.createDirectory(dir.resolve("a/shards/" + id));
+            }
+        }
+        ClusterImage image = ClusterImage.EMPTY.apply(1, records);
+        directories("a", "b").drop(dropped);
+        close();
+        assertThat(dir.resolve("a/clean")).hasContent("shards=0,1,2,4\nversion=1\ncrc=ac1a71e2\n");
+
+        Files.delete(dir.resolve("a/shards/" + deleted));
+        Files.delete(dir.resolve("a/shards/" + replicated));
+        Files.move(dir.resolve("a/shards/" + moved), dir.resolve("b/shards/" + moved));
+        directories("a", "b"); // a start that fails before the registration
+        close();
+
+        assertThat(directories("a", "b").takeLostShards(image, 1)).containsExactly(deleted);
+        close();
+        assertThat(directories("a", "b").takeLostShards(image, 1))
+                .as("already reported")
+                .isEmpty();
+        close();
+
+        for (String marker : List.of("", "shards=0\nversion=1\ncrc=00000000\n")) {
+            Files.writeString(dir.resolve("a/clean"), marker);
+            assertThat(directories("a", "b").takeLostShards(image, 1)).isEmpty();
+            assertThat(open).allMatch(LogDirectory::cleanStart);
+            close();
+        }
+    }
+
     private LogDirectories directories(String... names) throws Exception {
         return without("", names);
     }

@@ -10,6 +10,7 @@ import io.braid.broker.BraidNode;
 import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestNode;
+import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -242,6 +243,21 @@ class NodeTest {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    @Test
+    void deletedLogOfAnOnlyReplicaIsReported() throws Exception {
+        try (TestNode node = TestNode.start(data)) {
+            create(node, "t", 1);
+            send(node, "t", 1, 0, 1);
+        }
+        DurableFiles.deleteTree(data.resolve("shards"));
+
+        try (TestNode node = TestNode.start(data)) {
+            assertThat(get(node, "/metrics").body().lines().filter(line -> line.startsWith("braid_shard_missing_log")))
+                    .containsExactly("braid_shard_missing_log_elections_total 1.0");
+            assertThat(send(node, "t", 1, 0, 1)).containsExactly(0L);
         }
     }
 
