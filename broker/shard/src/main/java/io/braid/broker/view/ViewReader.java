@@ -166,7 +166,13 @@ public final class ViewReader {
         if (scannedTo >= endOffset) {
             return FetchedRecords.EMPTY;
         }
-        long expiryStamp = expiryStamp(sharedLog, offset);
+        long expiryStamp;
+        try {
+            expiryStamp = expiryStamp(sharedLog, offset);
+        } catch (SegmentDeletedException e) {
+            unfinished = true; // The client fetches again and reads the current log.
+            return FetchedRecords.EMPTY;
+        }
         long gapEnd = Math.min(endOffset, mark(sharedLog).gapEnd(scannedTo));
         if (gapEnd > scannedTo) {
             scannedTo = gapEnd;
