@@ -32,7 +32,7 @@ final class TestClusters {
                 brokerId,
                 Uuid.randomUuid(),
                 "boot",
-                List.of(Uuid.randomUuid()),
+                List.of(new Uuid(1, brokerId)),
                 List.of(new Endpoint("PLAINTEXT", "127.0.0.1", 9092)),
                 Optional.empty(),
                 List.of(new FeatureRange(MetadataVersion.FEATURE, MetadataVersion.MIN, MetadataVersion.LATEST)),
