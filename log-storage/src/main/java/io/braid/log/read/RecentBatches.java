@@ -66,8 +66,8 @@ public final class RecentBatches {
     /** Offers the batches from an LSN on. Returns the LSN to continue from, or -1 if they are not cached. */
     long read(EntryView view, long fromLsn, OrderedPass pass) throws IOException {
         ByteBuffer rows = rows(view, fromLsn, pass.endLsn());
-        // An earlier leader may have compacted batches of this replica's active segment, whose aborts are then
-        // forgotten.
+        // An earlier leader may have compacted batches of this replica's active segment.
+        // The log has then forgotten their aborts.
         if (rows == null || fromLsn < view.compacted().endLsn()) {
             return -1;
         }

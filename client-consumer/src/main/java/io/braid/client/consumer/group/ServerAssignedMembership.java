@@ -37,8 +37,7 @@ final class ServerAssignedMembership extends MembershipLife {
     private static final long NS_PER_MS = 1_000_000;
 
     // Members often start together. The first one must soon learn of the others, because the handover of a wide
-    // assignment
-    // commits an offset for every partition that it has read by then.
+    // assignment commits an offset for every partition that it has read by then.
     private static final int WIDE_ASSIGNMENT = 100_000;
     private static final int EARLY_HEARTBEATS = 20;
     private static final long EARLY_INTERVAL_MS = 100;

@@ -110,8 +110,8 @@ final class GroupUpdater extends Rebalancer {
             return member;
         }
         ClusterImage image = context.image();
-        // The target may be older than the subscription. A deleted topic stays only with its owner, until the next
-        // target.
+        // The target may be older than the subscription.
+        // A deleted topic stays only with its owner, until the next target.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
             if (PatternSlots.isId(id)) {
                 return group.slots().accepts(member.memberId())
