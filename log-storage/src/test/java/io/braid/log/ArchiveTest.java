@@ -19,6 +19,7 @@ import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.log.store.StoreOperation;
+import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,6 +95,20 @@ class ArchiveTest {
         }
         shard.store.inject(Fault.NONE);
         records.checkAll();
+    }
+
+    @Test
+    void archivedBatchOfAMarkersSizeCountsAsRecords() throws IOException {
+        records.write(TIERED, "k".repeat(10), -1);
+        write(TIERED, 80);
+        shard.settle();
+        shard.store.inject(Fault.DOWN);
+        SharedLog log = shard.leader.log();
+        var view = log.view(log.partitions().find(TIERED.idMsb(), TIERED.idLsb(), TIERED.partition()));
+
+        assertThat(view.localStartOffset()).isPositive();
+        assertThat(view.lastRecordsBelow(1, AbortedRanges.NONE))
+                .hasValueSatisfying(batch -> assertThat(batch.sizeBytes()).isEqualTo(78));
     }
 
     @ParameterizedTest

@@ -432,7 +432,7 @@ public final class PartitionView implements ReadableRecords {
 
     /**
      * Returns the last batch below an offset that is neither a transaction marker nor aborted. May block, but downloads
-     * nothing: an archived batch counts as a marker if it has that size.
+     * nothing: the index does not identify markers or producers, so every archived batch with a record qualifies.
      */
     public Optional<BatchLocation> lastRecordsBelow(long offset, AbortedRanges aborted) throws IOException {
         Optional<BatchLocation> batch = index.floor(offset - 1);
@@ -453,7 +453,7 @@ public final class PartitionView implements ReadableRecords {
         }
         return withFile(at.segment(), (segment, file) -> {
             if (ArchivedPartition.reader(segment) != null) {
-                return at.sizeBytes() != MARKER_BYTES;
+                return true;
             }
             ByteBuffer header = BatchRun.header(file, at);
             return !BatchHeader.isControl(header, 0)

@@ -87,11 +87,9 @@ final class ExpiryOracle {
         return row < 0 ? 0 : replica.logStartOffset(row);
     }
 
-    /** Starts the check, unless marks may be missing: a corrupt batch gets none, nor does an archived one of a marker's size. */
+    /** Starts the check, unless marks may be missing: a corrupt batch gets none. */
     void onViewCreated() {
-        if (cluster.image().metadataVersion() >= MetadataVersion.EXPIRY_MARKS
-                && !world.has("disks")
-                && !world.has("archive")) {
+        if (cluster.image().metadataVersion() >= MetadataVersion.EXPIRY_MARKS && !world.has("disks")) {
             sinceMs = world.nowMs() + SETTLE_MS;
         }
     }
