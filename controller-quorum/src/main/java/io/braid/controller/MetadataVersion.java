@@ -155,6 +155,9 @@ public final class MetadataVersion {
     /** Logs record how far retention has deleted the records of views and scans. Older leaders would delete these marks. */
     public static final short EXPIRY_MARKS = 16;
 
+    /** From this level on, the leader of a view's added partition queries the other brokers for the view's readers. */
+    public static final short VIEW_READERS = 16;
+
     /** Leaders check the end offset that a conditional deletion of a topic requires. */
     public static final short CONDITIONAL_DELETIONS = 16;
 

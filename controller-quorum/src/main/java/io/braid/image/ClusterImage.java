@@ -493,6 +493,10 @@ public final class ClusterImage {
         return prefixRules.settings(topic);
     }
 
+    public boolean hasViews() {
+        return !views.isEmpty();
+    }
+
     /** Returns the views in name order. */
     public List<ViewImage> views() {
         return views.stream().map(topics::get).map(ViewImage::new).toList();

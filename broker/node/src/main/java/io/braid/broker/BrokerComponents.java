@@ -25,6 +25,7 @@ import io.braid.broker.delegation.ExpiredTokens;
 import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.empty.EmptyTopics;
+import io.braid.broker.fetch.ViewReaders;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.keys.KeyIndexer;
@@ -95,6 +96,7 @@ record BrokerComponents(
         PeerHighWatermarks watermarks = new PeerHighWatermarks(metadata, network, tls.options());
         list.add(Component.closing(watermarks::close));
         CoordinatorRole coordinators = list.add(new CoordinatorRole(node, watermarks));
+        list.add(new ViewReaders(node.id(), metadata, node.peers(), data.fetch(), coordinators::subscribedClients));
         QueueRole queues = list.add(new QueueRole(node, data, coordinators));
         carried.complete(queues.service());
 

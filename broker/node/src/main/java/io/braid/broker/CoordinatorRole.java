@@ -34,8 +34,10 @@ import io.braid.broker.transaction.api.TransactionHandlers;
 import io.braid.broker.transaction.coordinator.TransactionService;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Wires the group and transaction coordinators, which call each other. Thread-safe after construction. */
@@ -70,6 +72,10 @@ final class CoordinatorRole implements Component {
         transactions = createTransactions();
         groupHandlers = new GroupHandlers(
                 groups, node.metadata(), node.authorizer(), node.pools().background());
+    }
+
+    CompletableFuture<List<String>> subscribedClients(Uuid topicId, String topic) {
+        return groups.subscribedClients(topicId, topic);
     }
 
     private GroupService createGroups(HighWatermarks ofPeers) {

@@ -47,7 +47,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class DataRole implements Component {
     private static final int MAX_FETCH_WAIT_MS = 5 * 60_000;
     private static final long TRAFFIC_INTERVAL_MS = 10_000;
-    private static final long VIEW_CHECK_INTERVAL_MS = 2_000;
 
     private final BrokerContext node;
     private final StoredLimits stored;
@@ -190,7 +189,6 @@ final class DataRole implements Component {
                         node.topicSettings(),
                         scans.expiryKeys())
                 .start(scheduler, node.config().log().retentionCheckIntervalMs());
-        scheduler.every(VIEW_CHECK_INTERVAL_MS, fetch::checkViewConsumers);
     }
 
     /** Publishes the traffic since the previous call. */

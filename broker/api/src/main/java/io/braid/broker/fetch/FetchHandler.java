@@ -119,9 +119,8 @@ public final class FetchHandler implements ApiHandler {
         return service.skipped();
     }
 
-    /** Looks for clients that miss the added partitions of views. Does not block. */
-    public void checkViewConsumers() {
-        viewConsumers.poll(service.image());
+    ViewConsumers viewConsumers() {
+        return viewConsumers;
     }
 
     public FetchLimits limits() {
@@ -315,7 +314,8 @@ public final class FetchHandler implements ApiHandler {
                 found -> {
                     for (FetchPartition p : found) {
                         if (p.source() instanceof ViewSource) {
-                            client.views.onFetched(p.topicId(), p.key().partition(), p.fetchOffset(), ctx.clientId());
+                            client.views.onFetched(
+                                    service.image(), p.topicId(), p.key().partition(), p.fetchOffset(), ctx.clientId());
                         }
                     }
                     client.round = null;

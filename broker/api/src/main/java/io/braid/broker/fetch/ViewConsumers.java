@@ -1,25 +1,34 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Reports the clients that miss the first records of a partition that was added to their view, as a consumer without a
  * group does. A fetch does not name its group, so client ids that are equal up to their first digit count as one
- * <em>application</em>. Thread-safe.
+ * <em>application</em>.
+ *
+ * <p>The partition's leader records the first offset of every application from the start, because it learns only later
+ * which applications were already reading the view. Thread-safe.
  */
 final class ViewConsumers {
-    /** Longer than the default {@code metadata.max.age.ms}, after which a group assigns the partition. */
+    /** Longer than the default {@code metadata.max.age.ms}, after which a client knows the partition. */
     static final long GRACE_MS = 6 * 60_000;
 
     private static final long RECHECK_MS = 60_000;
@@ -27,6 +36,8 @@ final class ViewConsumers {
     private static final int MAX_VIEWS_PER_CONNECTION = 64;
     private static final int MAX_NAME = 64;
     private static final int MAX_WATCHES = 4096;
+    private static final int MAX_READERS = 16_384;
+    private static final int MAX_VIEWS_PER_POLL = 8;
 
     /** Reads the partitions of views. */
     interface Records {
@@ -34,16 +45,70 @@ final class ViewConsumers {
         CompletableFuture<Boolean> existBelow(Uuid view, int partition, long offset);
     }
 
-    private record Reader(Uuid view, int partition, String application) {}
+    private record Partition(Uuid view, int index) {}
 
-    private record Watch(long firstOffset, long dueMs) {}
+    /** One application's use of an added partition. */
+    private static final class Reader {
+        long firstOffset = NOT_FETCHED;
+        /** Whether the application read the view before the partition was added. */
+        boolean expected;
+
+        boolean settled;
+
+        boolean isPending() {
+            return expected && !settled;
+        }
+    }
+
+    /** An added partition that this broker leads. Guarded, with its readers, by the enclosing instance. */
+    private final class Watch {
+        final Partition partition;
+        final String view;
+        final int leaderEpoch;
+        final long addedMs = clockMs.getAsLong();
+        final Map<String, Reader> readers = new HashMap<>();
+        long dueMs = addedMs;
+        /** Once set, an unknown application may have fetched the partition. */
+        boolean closed;
+
+        Watch(Partition partition, String view, int leaderEpoch) {
+            this.partition = partition;
+            this.view = view;
+            this.leaderEpoch = leaderEpoch;
+        }
+
+        /** Returns an untracked reader if there is no room. */
+        Reader reader(String application) {
+            Reader reader = readers.get(application);
+            if (reader == null) {
+                reader = new Reader();
+                closed |= readerCount == MAX_READERS;
+                if (!closed) {
+                    readers.put(application, reader);
+                    readerCount++;
+                }
+            }
+            return reader;
+        }
+
+        void end() {
+            watches.remove(partition, this);
+            readerCount -= readers.size();
+            readers.clear();
+            closed = true;
+        }
+    }
 
     private final int brokerId;
     private final LongSupplier clockMs;
     private final Records records;
     private final SkippedRecords skipped;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    private final Map<Reader, Watch> watches = new ConcurrentHashMap<>();
+    private final Map<Partition, Watch> watches = new ConcurrentHashMap<>();
+    private int readerCount;
+
+    /** The last image whose added partitions are watched, or null. */
+    private volatile ClusterImage applied;
 
     ViewConsumers(int brokerId, LongSupplier clockMs, Records records, SkippedRecords skipped) {
         this.brokerId = brokerId;
@@ -52,83 +117,172 @@ final class ViewConsumers {
         this.skipped = skipped;
     }
 
+    static String applicationOf(String clientId) {
+        return clientId == null
+                ? ""
+                : clientId.substring(0, Math.min(clientId.length(), MAX_NAME)).split("\\d", 2)[0];
+    }
+
     void onImage(ClusterImage before, ClusterImage after) {
-        if (connections.isEmpty()) {
-            return;
+        if (before.hasViews()) {
+            for (TopicImage topic : after.recentChangesSince(before)
+                    .map(ImageChanges::topicsChanged)
+                    .orElseGet(
+                            () -> after.views().stream().map(ViewImage::topic).toList())) {
+                if (topic.asView().isPresent()) {
+                    watchAdded(before, after, topic);
+                }
+            }
         }
-        for (TopicImage view : after.recentChangesSince(before)
-                .map(ImageChanges::topicsChanged)
-                .orElseGet(() -> after.views().stream().map(ViewImage::topic).toList())) {
-            view.asView().flatMap(any -> before.topic(view.id())).ifPresent(old -> IntStream.range(
-                            old.partitionCount(), view.partitionCount())
-                    .filter(partition -> after.shardOf(view, partition).leader() == brokerId)
-                    .forEach(partition -> onAdded(view.id(), partition)));
+        applied = after;
+    }
+
+    private void watchAdded(ClusterImage before, ClusterImage after, TopicImage view) {
+        for (int index = partitionCount(before, view.id()); index < view.partitionCount(); index++) {
+            ShardImage shard = after.shardOf(view, index);
+            if (shard.leader() == brokerId && watches.size() < MAX_WATCHES) {
+                watches.computeIfAbsent(
+                        new Partition(view.id(), index), added -> new Watch(added, view.name(), shard.leaderEpoch()));
+            }
         }
     }
 
-    void onAdded(Uuid view, int partition) {
+    /** Returns the maximum for an unknown view, so that none of its partitions counts as added. */
+    private static int partitionCount(ClusterImage image, Uuid view) {
+        return image.topic(view).map(TopicImage::partitionCount).orElse(Integer.MAX_VALUE);
+    }
+
+    /** Returns the applications that are connected to this broker, with the view's partition count at their first fetch. */
+    Map<String, Integer> readersOf(Uuid view) {
+        Map<String, Integer> readers = new HashMap<>();
         for (Connection connection : connections) {
-            if (connection.views.contains(view) && watches.size() < MAX_WATCHES) {
-                watches.put(
-                        new Reader(view, partition, connection.application),
-                        new Watch(NOT_FETCHED, clockMs.getAsLong() + GRACE_MS));
+            Integer partitions = connection.views.get(view);
+            if (partitions != null) {
+                readers.merge(connection.application, partitions, Math::min);
             }
+        }
+        return readers;
+    }
+
+    /**
+     * Checks the watches that are due. Does not block.
+     *
+     * @param query returns the readers of a view in the entire cluster
+     */
+    void poll(Function<TopicImage, CompletableFuture<ViewReadersResponse>> query) {
+        ClusterImage image = applied;
+        if (image != null) {
+            takeDue(image).forEach((view, due) -> {
+                var unused = query.apply(image.topic(view).orElseThrow()).thenAccept(found -> {
+                    for (Watch watch : due) {
+                        suspects(watch, found).forEach((application, offset) -> check(watch, application, offset));
+                    }
+                });
+            });
         }
     }
 
-    /** Checks the watches that are due. A watch ends with this broker's leadership, because it would miss fetches. */
-    void poll(ClusterImage image) {
+    /** Returns the due watches by view. A watch ends with its leader epoch, because it could have missed fetches. */
+    private synchronized Map<Uuid, List<Watch>> takeDue(ClusterImage image) {
         long nowMs = clockMs.getAsLong();
-        watches.forEach((reader, watch) -> {
-            TopicImage view = image.topic(reader.view).orElse(null);
-            if (view != null && reader.partition >= view.partitionCount()) {
-                return; // The watch is newer than the image.
+        Map<Uuid, List<Watch>> due = new HashMap<>();
+        List<Watch> all = new ArrayList<>(watches.values());
+        all.sort(Comparator.comparingLong(watch -> watch.dueMs));
+        for (Watch watch : all) {
+            TopicImage view = image.topic(watch.partition.view).orElse(null);
+            if (view != null && watch.partition.index >= view.partitionCount()) {
+                continue; // The watch is newer than the image.
             }
-            if (view == null || image.shardOf(view, reader.partition).leader() != brokerId) {
-                watches.remove(reader);
-            } else if (nowMs >= watch.dueMs) {
-                check(view.name(), reader, watch, nowMs);
+            if (view == null || image.shardOf(view, watch.partition.index).leaderEpoch() != watch.leaderEpoch) {
+                watch.end();
+            } else if (nowMs >= watch.dueMs && (due.size() < MAX_VIEWS_PER_POLL || due.containsKey(view.id()))) {
+                watch.dueMs = nowMs + RECHECK_MS;
+                due.computeIfAbsent(view.id(), any -> new ArrayList<>()).add(watch);
+            }
+        }
+        return due;
+    }
+
+    /** Updates a watch, and returns the first offsets of the applications that may have missed records. */
+    private synchronized Map<String, Long> suspects(Watch watch, ViewReadersResponse found) {
+        found.readers().forEach((application, partitions) -> {
+            if (partitions <= watch.partition.index) {
+                watch.reader(application).expected = true;
             }
         });
+        for (String member : found.members()) {
+            if (watch.readers.containsKey(member)) {
+                watch.reader(member).settled = true;
+            }
+        }
+        Map<String, Long> suspects = new HashMap<>();
+        if (found.complete()) {
+            boolean overdue = clockMs.getAsLong() - watch.addedMs >= GRACE_MS;
+            watch.readers.forEach((application, reader) -> {
+                boolean fetched = reader.firstOffset != NOT_FETCHED;
+                reader.settled |= overdue && !fetched && !found.readers().containsKey(application);
+                if (reader.isPending() && (fetched || overdue)) {
+                    suspects.put(application, reader.firstOffset);
+                }
+            });
+            if (watch.readers.values().stream().noneMatch(Reader::isPending)) {
+                watch.end();
+            }
+        }
+        return suspects;
     }
 
-    private void check(String view, Reader reader, Watch watch, long nowMs) {
-        Watch next = new Watch(watch.firstOffset, nowMs + RECHECK_MS);
-        if (watch.firstOffset == NOT_FETCHED
-                && connections.stream()
-                        .noneMatch(
-                                one -> one.application.equals(reader.application) && one.views.contains(reader.view))) {
-            watches.remove(reader, watch);
-        } else if (watches.replace(reader, watch, next)) {
-            var unused = records.existBelow(reader.view, reader.partition, watch.firstOffset)
-                    .thenAccept(missed -> {
-                        if ((missed || watch.firstOffset != NOT_FETCHED) && watches.remove(reader, next) && missed) {
-                            skipped.report(
-                                    SkippedRecords.Cause.ADDED_PARTITIONS,
-                                    "view=" + view + " partition=" + reader.partition + " client_id="
-                                            + reader.application + "*");
-                        }
-                    });
+    private void check(Watch watch, String application, long firstOffset) {
+        var unused = records.existBelow(watch.partition.view, watch.partition.index, firstOffset)
+                .thenAccept(missed -> {
+                    if ((missed || firstOffset != NOT_FETCHED) && settle(watch, application, firstOffset) && missed) {
+                        skipped.report(
+                                SkippedRecords.Cause.ADDED_PARTITIONS,
+                                "view=" + watch.view + " partition=" + watch.partition.index + " client_id="
+                                        + application + "*");
+                    }
+                });
+    }
+
+    /** Returns false if the reader has changed during its check. */
+    private synchronized boolean settle(Watch watch, String application, long firstOffset) {
+        Reader reader = watch.reader(application);
+        boolean unchanged = reader.isPending() && reader.firstOffset == firstOffset;
+        reader.settled |= unchanged;
+        return unchanged;
+    }
+
+    private synchronized void recordFetch(Watch watch, String application, long offset) {
+        Reader reader = watch.reader(application);
+        if (offset < reader.firstOffset) {
+            reader.firstOffset = offset;
+            if (reader.isPending()) {
+                watch.dueMs = Math.min(watch.dueMs, clockMs.getAsLong());
+            }
         }
     }
 
     /** The views that one connection has fetched. Changed only by its event loop. */
     final class Connection {
-        private final Set<Uuid> views = ConcurrentHashMap.newKeySet();
+        /** The partition count of each view at its first fetch. */
+        private final Map<Uuid, Integer> views = new ConcurrentHashMap<>();
+
         private volatile String application = "";
 
-        void onFetched(Uuid view, int partition, long offset, String clientId) {
-            if (views.size() < MAX_VIEWS_PER_CONNECTION && views.add(view)) {
-                application = clientId == null
-                        ? ""
-                        : clientId.substring(0, Math.min(clientId.length(), MAX_NAME))
-                                .split("\\d", 2)[0];
+        void onFetched(ClusterImage image, Uuid view, int partition, long offset, String clientId) {
+            if (views.size() < MAX_VIEWS_PER_CONNECTION && !views.containsKey(view)) {
+                application = applicationOf(clientId);
+                views.put(view, partitionCount(image, view));
                 connections.add(this);
             }
-            if (!watches.isEmpty()) {
-                watches.computeIfPresent(
-                        new Reader(view, partition, application),
-                        (reader, watch) -> offset < watch.firstOffset ? new Watch(offset, Long.MIN_VALUE) : watch);
+            ClusterImage before = applied;
+            if (before != null && before.version() < image.version()) {
+                // A fetch can use an image before onImage receives it.
+                image.topic(view).ifPresent(topic -> watchAdded(before, image, topic));
+            }
+            Watch watch = watches.isEmpty() ? null : watches.get(new Partition(view, partition));
+            if (watch != null) {
+                recordFetch(watch, application, offset);
             }
         }
 

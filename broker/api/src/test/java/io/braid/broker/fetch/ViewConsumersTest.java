@@ -2,18 +2,21 @@ package io.braid.broker.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.Command;
 import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
+import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ViewConsumersTest {
@@ -27,8 +30,11 @@ class ViewConsumersTest {
             (view, partition, offset) -> CompletableFuture.completedFuture(written && offset > 0),
             skipped);
 
-    @Test
-    void onlyAConnectedApplicationThatNeverFetchesAWrittenPartitionIsReported() {
+    private final ViewConsumers peer = new ViewConsumers(2, () -> nowMs, null, skipped);
+    private final ClusterImage before = imageWith(1);
+    private final ClusterImage after = imageWith(2);
+
+    private static ClusterImage imageWith(int partitions) {
         LocalController controller = new LocalController();
         controller.apply(new Command.CreateCluster("test", MetadataVersion.LATEST));
 
@@ -37,31 +43,88 @@ class ViewConsumersTest {
                         1, new Uuid(1, 1), "", List.of(), List.of(), Optional.empty(), MetadataVersion.supported(), -1))
                 .value();
         controller.apply(new Command.UnfenceBroker(1, epoch));
-        controller.apply(new Command.CreateTopics(
-                List.of(NewTopic.of(VIEW, "all", 2, 1, Map.of())), new PoolPolicy(2, 1), false));
-        connect("alone");
-        connect("member-1");
-        var owner = connect("member-2");
-        var stopped = connect("stopped");
-        consumers.onAdded(VIEW, 1);
-        owner.onFetched(VIEW, 1, 0, "member-2");
-        stopped.close();
+        PoolPolicy pools = new PoolPolicy(2, 1);
+        controller.apply(
+                new Command.CreateTopics(List.of(NewTopic.of(VIEW, "all", partitions, 1, Map.of())), pools, false));
+        if (partitions > 1) { // Raises the image's version.
+            controller.apply(new Command.CreateTopics(
+                    List.of(NewTopic.of(new Uuid(5, 6), "other", 1, 1, Map.of())), pools, false));
+        }
+        return controller.image();
+    }
 
-        nowMs += ViewConsumers.GRACE_MS;
-        consumers.poll(controller.image());
-        assertThat(skipped.count(SkippedRecords.Cause.ADDED_PARTITIONS)).isZero();
+    @BeforeEach
+    void addAPartitionThatIsFetchedBeforeItsImageIsApplied() {
+        consumers.onImage(before, before);
+        fetchAdded("quick", 0);
+        consumers.onImage(before, after);
+    }
+
+    @Test
+    void onlyAConnectedApplicationThatNeverFetchesAWrittenPartitionIsReported() {
+        connect("alone");
+        connect("worker-1");
+        var stopped = connect("stopped");
+        assertThat(poll(0, true)).isZero();
+        fetchAdded("worker-2", 0);
+        stopped.close();
+        assertThat(poll(ViewConsumers.GRACE_MS, true)).isZero();
 
         written = true;
-        for (int i = 0; i < 2; i++) {
-            nowMs += ViewConsumers.GRACE_MS;
-            consumers.poll(controller.image());
-            assertThat(skipped.count(SkippedRecords.Cause.ADDED_PARTITIONS)).isOne();
+        assertThat(poll(ViewConsumers.GRACE_MS, true)).isOne();
+        assertThat(poll(ViewConsumers.GRACE_MS, true)).isOne();
+    }
+
+    @Test
+    void fetchesBeforeTheResponseOfTheOtherBrokersCount() {
+        written = true;
+        connect("quick");
+        connect("late");
+        peer.new Connection().onFetched(after, VIEW, 0, 5, "new");
+        List.of("quick", "late", "new").forEach(client -> fetchAdded(client, 7));
+
+        assertThat(poll(0, true)).isOne();
+        assertThat(poll(ViewConsumers.GRACE_MS, true)).isOne();
+    }
+
+    @Test
+    void groupMemberIsNotReportedEvenIfItsCoordinatorRespondsLate() {
+        written = true;
+        connect("member");
+        connect("alone");
+
+        assertThat(poll(ViewConsumers.GRACE_MS, false)).isZero();
+        assertThat(poll(ViewConsumers.GRACE_MS, true, "member")).isOne();
+    }
+
+    @Test
+    void applicationWhoseFetchDidNotFitIsNotReported() {
+        written = true;
+        for (char c = 'a'; c < 20_000; c++) {
+            fetchAdded("crowd-" + c, 0);
         }
+        connect("complete");
+        fetchAdded("complete", 0);
+        connect("untracked");
+
+        assertThat(poll(ViewConsumers.GRACE_MS, true)).isZero();
+    }
+
+    /** Returns the number of reports so far. */
+    private long poll(long afterMs, boolean complete, String... members) {
+        nowMs += afterMs;
+        consumers.poll(view -> CompletableFuture.completedFuture(
+                new ViewReadersResponse(complete, peer.readersOf(view.id()), List.of(members))));
+        return skipped.count(SkippedRecords.Cause.ADDED_PARTITIONS);
+    }
+
+    private void fetchAdded(String clientId, long offset) {
+        consumers.new Connection().onFetched(after, VIEW, 1, offset, clientId);
     }
 
     private ViewConsumers.Connection connect(String clientId) {
-        var connection = consumers.new Connection();
-        connection.onFetched(VIEW, 0, 5, clientId);
+        var connection = peer.new Connection();
+        connection.onFetched(before, VIEW, 0, 5, clientId);
         return connection;
     }
 }

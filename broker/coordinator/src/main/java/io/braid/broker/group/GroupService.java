@@ -23,6 +23,7 @@ import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -192,6 +194,15 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                 // The node is stopping, and deletes the files after its next start.
             }
         }
+    }
+
+    /** Returns the client ids in the groups that subscribe to a topic, except queues. Fails if a group may be missing. */
+    public CompletableFuture<List<String>> subscribedClients(Uuid topicId, String topic) {
+        return partitions.inspectComplete(core -> core.groups().stream()
+                .filter(group -> !group.usesQueues() && group.isSubscribedTo(topicId, topic))
+                .flatMap(group -> group.memberAssignments(0, group.memberCount()).stream())
+                .map(assignment -> assignment.member().client())
+                .toList());
     }
 
     /** Counts groups and measures their lag. Fails while a partition is loading. Thread-safe and non-blocking. */

@@ -111,16 +111,25 @@ class ViewChangesTest {
     }
 
     @Test
-    void onlyAConsumerThatSkipsTheRecordsOfAnAddedPartitionIsReported() throws Exception {
+    void onlyAConsumerThatSkipsTheRecordsOfAPartitionOnAnotherBrokerIsReported() throws Exception {
         cluster.createTopic("grown.a", 1, UNCOMPACTED);
         createView("grown");
         send("grown.a", "k", "before");
-        int leader = cluster.leader("grown.a");
+        int first = cluster.leader("grown.a");
+        int leader = 3 - first;
         TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
         try (var late = cluster.node(1).consumer("client.id", "late");
-                var complete = cluster.node(1).consumer("client.id", "complete")) {
-            for (var consumer : List.of(late, complete)) {
-                consumer.assign(List.of(new TopicPartition("grown", 0), new TopicPartition("grown", 1)));
+                var complete = cluster.node(1).consumer("client.id", "complete");
+                var member = cluster.node(1).consumer("client.id", "member-1", "group.id", "grown");
+                var exempt = cluster.node(1).consumer("client.id", "member-2")) {
+            member.subscribe(List.of("grown"));
+            awaitLong("the member reads")
+                    .until(() -> !member.poll(Duration.ofMillis(20)).isEmpty());
+            for (var consumer : List.of(late, complete, exempt)) {
+                consumer.assign(consumer.partitionsFor("grown").stream()
+                        .filter(each -> each.leader().id() == first)
+                        .map(each -> new TopicPartition("grown", each.partition()))
+                        .toList());
                 awaitLong("the consumer reads")
                         .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
             }
@@ -142,6 +151,13 @@ class ViewChangesTest {
             complete.assign(added);
             awaitLong("the consumer reads")
                     .until(() -> !complete.poll(Duration.ofMillis(20)).isEmpty());
+
+            exempt.assign(added);
+            exempt.seekToEnd(added);
+            added.forEach(exempt::position);
+            send("grown.b", "k", "second");
+            awaitLong("the consumer reads")
+                    .until(() -> !exempt.poll(Duration.ofMillis(20)).isEmpty());
 
             late.assign(added);
             late.seekToEnd(added);
