@@ -492,8 +492,8 @@ public final class PartitionView implements ReadableRecords {
             lastSealed--;
         }
         boolean inMemory = lastSealed < 0 || all.get(lastSealed).endLsn() <= lsn;
-        // The batches of a sorted segment may all report its first LSN, and reading too many is better than skipping
-        // some.
+        // The batches of a sorted segment may all report its first LSN.
+        // Reading too many is better than skipping some.
         long fromLsn = lsn;
         for (int i = 0; !inMemory && i <= lastSealed; i++) {
             if (all.get(i).isSorted() && all.get(i).endLsn() > lsn) {

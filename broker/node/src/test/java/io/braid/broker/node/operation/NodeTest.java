@@ -50,6 +50,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +175,7 @@ class NodeTest {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin()) {
             create(node, "warm", 1);
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(data.resolve("held-shards")));
             Set<Path> files = files();
             create(node, "million", 1_000_000);
             assertThat(files()).isEqualTo(files);
