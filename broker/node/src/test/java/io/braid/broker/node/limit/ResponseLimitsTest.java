@@ -307,7 +307,9 @@ class ResponseLimitsTest {
         for (int i = 0; i < 200; i++) {
             tenant.send(fetch(SMALL, 0, 1, 0, -1), 11);
         }
-        await("fetch responses are small").until(() -> fetchedBytes(admin) <= 64 << 10);
+        FrameClient sameTenant = connect("tenant");
+        await("the tenant's fetch responses are small").until(() -> fetchedBytes(sameTenant) <= 64 << 10);
+        assertThat(fetchedBytes(sameTenant)).isPositive();
         assertThat(fetchedBytes(admin)).isPositive();
     }
 
