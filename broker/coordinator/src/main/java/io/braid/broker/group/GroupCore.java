@@ -132,7 +132,9 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
             context.fail(call.reply(), Errors.COORDINATOR_LOAD_IN_PROGRESS);
         } else {
             request.decide(context);
-            state.group(request.groupId()).ifPresent(group -> state.starts().onRequest(context, group));
+            if (!state.starts().has(request.groupId())) {
+                state.group(request.groupId()).ifPresent(group -> state.starts().onRequest(context, group));
+            }
         }
         reschedule(request.groupId());
         return done(context);
