@@ -16,6 +16,7 @@ import io.braid.controller.Command;
 import io.braid.controller.MirrorChange;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
+import io.braid.quorum.RaftDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -295,7 +296,8 @@ class ActingForUsersTest {
     }
 
     private static boolean isInMetadataLog(String text) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("metadata"))) {
+        try (Stream<Path> files =
+                Files.walk(RaftDirectory.snapshots(data.resolve("metadata")).getParent())) {
             for (Path file : files.filter(path -> path.getFileName().toString().startsWith("log_"))
                     .toList()) {
                 if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
