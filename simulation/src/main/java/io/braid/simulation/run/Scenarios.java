@@ -41,7 +41,8 @@ public final class Scenarios {
                     "failed-fsync",
                     1,
                     "none",
-                    "flush=replicated",
+                    // The fsync must cover several pages, because recovery changes the last one in any case.
+                    "flush=replicated log.flush.interval.ms=4000",
                     script -> {
                         script.write();
                         Machine machine = script.leader();
