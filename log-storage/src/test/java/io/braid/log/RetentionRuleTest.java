@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +92,27 @@ class RetentionRuleTest {
         retain(log.log.retentionScan(), new Retention(DAY_MS, -1, 1000, 1 << 20));
 
         assertThat(logStart(0)).isEqualTo(logStart);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "2"})
+    void logStartStaysBeforeEmptyBatches(int expired) throws IOException {
+        for (int i = 0; i < expired; i++) {
+            append(0, log.nowMs - 3 * DAY_MS, 10);
+        }
+        for (long offset = 10; offset <= 20; offset += 10) {
+            ByteBuffer empty = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+            DefaultRecordBatch.writeEmptyHeader(
+                    empty, (byte) 2, -1, (short) -1, -1, offset, offset, 0, TimestampType.CREATE_TIME, 1, false, false);
+            EntryBatch entries = new EntryBatch();
+            entries.addBatch(log.row(0), 0, empty.flip());
+            log.append(entries);
+        }
+        append(0, log.nowMs, 10);
+
+        retain(log.log.retentionScan(), new Retention(DAY_MS, -1, 1000, 1 << 20));
+
+        assertThat(logStart(0)).isEqualTo(expired);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.PartitionIndex;
 import io.braid.log.table.PartitionState;
+import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -51,9 +52,16 @@ final class RetentionRule {
     /**
      * Keeps the gap that compaction has left before the first retained batch. A consumer whose position is in that gap has
      * missed nothing, but would be out of range, and {@code auto.offset.reset=latest} would skip the retained records.
+     * The empty batches that compaction keeps for their producers belong to the gap.
      */
     private long afterLastExpired(long start) throws IOException {
-        long end = batches.floor(start - 1).map(last -> last.lastOffset() + 1).orElse(0L);
+        BatchLocation last = batches.floor(start - 1).orElse(null);
+        while (last != null && last.sizeBytes() == BatchHeader.SIZE) {
+            last = last.baseOffset() > state.logStartOffset()
+                    ? batches.floor(last.baseOffset() - 1).orElse(null)
+                    : null;
+        }
+        long end = last == null ? 0 : last.lastOffset() + 1;
         return Math.max(state.logStartOffset(), Math.min(start, end));
     }
 
