@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
  * Decodes query strings and path segments. Netty would silently replace invalid UTF-8, so this class has Netty decode
  * to Latin-1, one character per byte, and then decodes those bytes strictly. Stateless.
  */
-final class UrlDecoding {
+public final class UrlDecoding {
     private UrlDecoding() {}
 
     /** Decodes a query string, in which {@code +} is a space and only {@code &} separates parameters. */
@@ -34,7 +34,7 @@ final class UrlDecoding {
     }
 
     /** Decodes a path segment to one character per byte, because the bytes need not be UTF-8. */
-    static String pathBytes(String encoded) {
+    public static String pathBytes(String encoded) {
         return encoded.indexOf('%') < 0 ? encoded : latin1(encoded.replace("+", "%2B"));
     }
 
