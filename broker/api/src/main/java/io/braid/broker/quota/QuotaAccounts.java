@@ -54,10 +54,14 @@ public final class QuotaAccounts {
 
     /** Returns the quota of the client that sent a fetch. A response holds at most one second's worth of bytes. */
     public ReadQuota readQuota(RequestContext fetch) {
+        return readQuota(fetch.principal().name(), fetch.clientId());
+    }
+
+    public ReadQuota readQuota(String user, String clientId) {
         if (!uses(QuotaKey.CONSUMER_BYTE_RATE)) {
             return ReadQuota.NONE;
         }
-        Account account = of(QuotaKey.CONSUMER_BYTE_RATE, fetch);
+        Account account = of(QuotaKey.CONSUMER_BYTE_RATE, user, clientId);
         return new ReadQuota() {
             @Override
             public int throttleTimeMs() {

@@ -173,6 +173,11 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         });
     }
 
+    /** Makes a forwarded fetch respond with the available data. Must be called on the client's event loop. */
+    public void endFetchWait(ConnectionState connection, int broker) {
+        client(connection).endFetchWait(broker);
+    }
+
     private boolean forwardsScans() {
         return metadata.image().metadataVersion() >= MetadataVersion.GATEWAY_SCANS;
     }

@@ -3,6 +3,8 @@ package io.braid.broker.http.record;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Call;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,5 +1,7 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.keys.KeyRecord;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;

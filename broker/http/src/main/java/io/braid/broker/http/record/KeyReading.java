@@ -7,6 +7,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
+import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPosition;

@@ -1,6 +1,8 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.AbortedBatches;
+import io.braid.broker.reader.Fetched;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

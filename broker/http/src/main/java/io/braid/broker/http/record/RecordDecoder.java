@@ -1,6 +1,8 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Call;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaDecoder;

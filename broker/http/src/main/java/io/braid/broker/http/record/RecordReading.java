@@ -3,6 +3,8 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,6 +7,8 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;

@@ -3,6 +3,8 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.operations.PartitionOperations;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.Fetched;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;

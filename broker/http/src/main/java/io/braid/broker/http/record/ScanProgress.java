@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.RecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ShardPosition;

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.Fetched;
 import io.braid.broker.schema.Decoded;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
+import io.braid.broker.reader.Fetched;
+import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.Principal;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.ByteArrayInputStream;

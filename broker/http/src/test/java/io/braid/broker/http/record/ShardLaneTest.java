@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.reader.Fetched;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;

@@ -1,4 +1,4 @@
-package io.braid.broker.http.record;
+package io.braid.broker.reader;
 
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
@@ -15,20 +15,20 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** Iterates over the fetched records of a partition with {@code read_committed} semantics. Stateless. */
-final class RecordScan {
+public final class RecordScan {
     /** The limit for headers in one record. Each header becomes several objects, however small it is. */
-    static final int MAX_HEADERS = 10_000;
+    public static final int MAX_HEADERS = 10_000;
 
     /** Receives records. */
     @FunctionalInterface
-    interface Sink {
+    public interface Sink {
         /** Receives a record, which is valid only during this call. Returns false to stop the scan. */
         boolean accept(Record record);
     }
 
     /** Receives a placeholder for each batch whose records are too large to decode. */
     @FunctionalInterface
-    interface LargeSink {
+    public interface LargeSink {
         /** Receives the position and size of an oversized batch. */
         void accept(long offset, long timestampMs, int sizeBytes);
     }
@@ -36,7 +36,7 @@ final class RecordScan {
     private RecordScan() {}
 
     /** Scans a fetch response, which may consist of a single oversized batch. */
-    static long forEach(Fetched fetched, long from, Sink sink, LargeSink largeSink) {
+    public static long forEach(Fetched fetched, long from, Sink sink, LargeSink largeSink) {
         if (fetched.large().isEmpty()) {
             return forEach(fetched.batches(), fetched.aborted(), from, sink, largeSink);
         }
@@ -54,7 +54,7 @@ final class RecordScan {
      * @param aborted the aborted transactions from the fetch response
      * @return the offset after the last scanned record
      */
-    static long forEach(
+    public static long forEach(
             ByteBuffer batches, List<AbortedTransaction> aborted, long from, Sink sink, LargeSink largeSink) {
         AbortedBatches transactions = new AbortedBatches(aborted);
         long next = from;

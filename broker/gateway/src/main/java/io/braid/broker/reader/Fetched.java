@@ -1,6 +1,5 @@
-package io.braid.broker.http.record;
+package io.braid.broker.reader;
 
-import io.braid.broker.http.HttpLimits;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.EOFException;
@@ -9,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -18,22 +19,27 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param batches complete batches in a heap buffer
  * @param large a batch that is too large to decode; if present, {@code batches} is empty
+ * @param logStart the log start offset, or -1 if it is unknown
  * @param end the last stable offset, or -1 if it is unknown
  */
-record Fetched(
+public record Fetched(
         int partition,
         Errors error,
         ByteBuffer batches,
         Optional<Large> large,
         List<AbortedTransaction> aborted,
+        long logStart,
         long end) {
     /** The size limit for a batch and for a record. */
-    static final int MAX_BYTES = HttpLimits.MAX_RECORD_BYTES;
+    public static final int MAX_BYTES = 8 << 20;
+
+    /** The size of the records that an event loop may decode. */
+    private static final int CHEAP_BYTES = 64 << 10;
 
     private static final int UNKNOWN = -1;
 
     /** The header fields of an oversized batch. */
-    record Large(long baseOffset, long lastOffset, long timestampMs, long producerId, int sizeBytes) {
+    public record Large(long baseOffset, long lastOffset, long timestampMs, long producerId, int sizeBytes) {
         static Large of(ByteBuffer header) {
             return new Large(
                     BatchHeader.baseOffset(header, 0),
@@ -45,7 +51,7 @@ record Fetched(
     }
 
     /** Copies the records of a response and releases the originals. May read from a file. */
-    static Fetched of(PartitionData response) {
+    public static Fetched of(PartitionData response) {
         boolean isLarge = response.records() != null && response.records().sizeInBytes() > MAX_BYTES;
         ByteBuffer copy = response.records() instanceof FetchedRecords records
                 ? copy(records, isLarge ? BatchHeader.SIZE : records.sizeInBytes())
@@ -56,11 +62,57 @@ record Fetched(
                 isLarge ? ByteBuffer.allocate(0) : copy,
                 isLarge ? Optional.of(Large.of(copy)) : Optional.empty(),
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
+                response.logStartOffset(),
                 response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN);
     }
 
+    /** Returns whether an event loop may decode a response, because its records are few, in memory and not compressed. */
+    public static boolean isCheap(FetchResponseData response) {
+        long bytes = 0;
+        for (FetchableTopicResponse topic : response.responses()) {
+            for (PartitionData partition : topic.partitions()) {
+                bytes += sizeOf(partition);
+                if (bytes > CHEAP_BYTES
+                        || (partition.records() instanceof FetchedRecords records && !isPlain(records))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static boolean isPlain(FetchedRecords records) {
+        int at = 0;
+        for (FetchedRecords.Part part : records.parts()) {
+            if (part instanceof FetchedRecords.Bytes bytes) {
+                ByteBuffer batches = bytes.buffer().nioBuffer().slice();
+                while (at + BatchHeader.SIZE <= part.size() && BatchHeader.compression(batches, at) == 0) {
+                    at += Math.max(BatchHeader.SIZE, BatchHeader.sizeInBytes(batches, at));
+                }
+            }
+            if (at < part.size() || part instanceof FetchedRecords.FileRange) {
+                return false;
+            }
+            at -= part.size();
+        }
+        return true;
+    }
+
+    static int sizeOf(PartitionData partition) {
+        return partition.records() == null ? 0 : partition.records().sizeInBytes();
+    }
+
+    /** Releases the records of a response that have not been copied. */
+    public static void release(FetchResponseData response) {
+        response.responses().forEach(topic -> topic.partitions().forEach(partition -> {
+            if (partition.records() instanceof FetchedRecords records) {
+                records.release();
+            }
+        }));
+    }
+
     /** Wraps a buffer that holds one committed batch, or nothing. */
-    static Fetched ofBatch(int partition, ByteBuffer batch) {
+    public static Fetched ofBatch(int partition, ByteBuffer batch) {
         return batch.remaining() > MAX_BYTES
                 ? new Fetched(
                         partition,
@@ -68,11 +120,12 @@ record Fetched(
                         ByteBuffer.allocate(0),
                         Optional.of(Large.of(batch)),
                         List.of(),
+                        UNKNOWN,
                         UNKNOWN)
-                : new Fetched(partition, Errors.NONE, batch, Optional.empty(), List.of(), UNKNOWN);
+                : new Fetched(partition, Errors.NONE, batch, Optional.empty(), List.of(), UNKNOWN, UNKNOWN);
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return large.map(Large::sizeBytes).orElse(batches.remaining());
     }
 

@@ -1,4 +1,4 @@
-package io.braid.broker.http.record;
+package io.braid.broker.reader;
 
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,18 +13,18 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** Recognizes the batches of aborted transactions in one partition's fetch response. Used by one thread at a time. */
-final class AbortedBatches {
+public final class AbortedBatches {
     private final PriorityQueue<AbortedTransaction> upcoming =
             new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
     /** The producers whose current transaction ends with an abort marker. */
     private final Set<Long> open = new HashSet<>();
 
-    AbortedBatches(List<AbortedTransaction> aborted) {
+    public AbortedBatches(List<AbortedTransaction> aborted) {
         upcoming.addAll(aborted);
     }
 
     /** Returns whether a batch is neither aborted nor a marker. Call it for every batch, in offset order. */
-    boolean isVisible(RecordBatch batch) {
+    public boolean isVisible(RecordBatch batch) {
         while (!upcoming.isEmpty() && upcoming.peek().firstOffset() <= batch.lastOffset()) {
             open.add(upcoming.poll().producerId());
         }

@@ -1,0 +1,160 @@
+package io.braid.broker.reader;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.operations.PartitionOperations;
+import io.braid.image.TopicImage;
+import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Fetches existing records for one reader. Owned by the event loop, where its futures complete. */
+record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, TopicImage topic) {
+    private static final int RETRY_MS = 100;
+    private static final int NO_SESSION_EPOCH = -1;
+    private static final int MIN_PARTITION_BYTES = 16 << 10;
+    private static final long LATEST = -1;
+    private static final long EARLIEST = -2;
+
+    /** @param pages omits the partitions that are temporarily unavailable */
+    record Round(List<Page> pages, int throttleMs) {
+        /** Returns the time to wait before the next round. */
+        int pauseMs() {
+            return Math.max(throttleMs, pages.isEmpty() ? RETRY_MS : 0);
+        }
+    }
+
+    /** Reads one partition, and retries until a deadline on the monotonic clock. */
+    CompletableFuture<Page> read(int partition, long offset, int maxBytes, long deadlineMs) {
+        NodeRuntime runtime = reader.services().metadata().runtime();
+        return fetch(Map.of(partition, offset), maxBytes).thenCompose(round -> {
+            if (!round.pages().isEmpty()) {
+                Page page = round.pages().get(0);
+                return page.overtaken() && !page.atEnd()
+                        ? read(partition, page.from(), maxBytes, deadlineMs).thenApply(rest -> rest.requestedAt(offset))
+                        : CompletableFuture.completedFuture(page);
+            }
+            if (runtime.monotonicMs() + round.pauseMs() > deadlineMs) {
+                throw round.throttleMs() > 0
+                        ? Errors.THROTTLING_QUOTA_EXCEEDED.exception(
+                                "you have exceeded your consumer_byte_rate quota; retry later")
+                        : Errors.REQUEST_TIMED_OUT.exception(
+                                "partition " + partition + " of " + topic.name() + " is unavailable; retry later");
+            }
+            return CompletableFuture.runAsync(() -> {}, runtime.delayed(round.pauseMs(), TimeUnit.MILLISECONDS, loop))
+                    .thenCompose(waited -> read(partition, offset, maxBytes, deadlineMs));
+        });
+    }
+
+    /** Fetches once. An offset outside the log yields an empty page at the nearest offset. Fails only if a retry cannot help. */
+    CompletableFuture<Round> fetch(Map<Integer, Long> offsets, int maxBytes) {
+        return reader.turns(loop).submit(caller.principal(), () -> {
+            ReaderConnection connection = reader.connect(caller, loop);
+            return (offsets.values().stream().allMatch(offset -> offset == SharedReader.LATEST)
+                            ? nearest(connection, offsets, new ArrayList<>())
+                            : fetch(connection, offsets, maxBytes))
+                    .handle((pages, failure) -> {
+                        connection.close();
+                        Throwable cause = failure == null ? null : Errors.maybeUnwrapException(failure);
+                        if (cause != null
+                                && (!(cause instanceof RetriableException)
+                                        || cause instanceof UnknownTopicIdException)) {
+                            throw new CompletionException(cause);
+                        }
+                        return new Round(cause == null ? pages : List.of(), connection.throttleMs());
+                    });
+        });
+    }
+
+    private CompletableFuture<List<Page>> fetch(ReaderConnection connection, Map<Integer, Long> offsets, int maxBytes) {
+        FetchRequestData request = new FetchRequestData().setMaxBytes(maxBytes).setSessionEpoch(NO_SESSION_EPOCH);
+        int share = Math.max(MIN_PARTITION_BYTES, maxBytes / offsets.size());
+        offsets.forEach((partition, offset) ->
+                ReaderConnection.add(request, new PartitionId(topic.id(), partition), offset, share));
+        return connection
+                .fetch(request, ReaderConnection.ANY_BROKER)
+                .thenCompose(response -> connection.decode(response, id -> offsets.get(id.partition()), maxBytes))
+                .thenCompose(results -> {
+                    List<Page> pages = new ArrayList<>(results.size());
+                    Map<Integer, Long> outside = new TreeMap<>();
+                    for (ReaderConnection.Result result : results) {
+                        Page page = result.page();
+                        if (result.error() == Errors.OFFSET_OUT_OF_RANGE) {
+                            outside.put(
+                                    result.id().partition(),
+                                    offsets.get(result.id().partition()));
+                        } else if (succeeded(result.error()) && (page.next() > page.from() || page.atEnd())) {
+                            pages.add(page);
+                        }
+                    }
+                    return outside.isEmpty()
+                            ? CompletableFuture.completedFuture(pages)
+                            : nearest(connection, outside, pages);
+                });
+    }
+
+    private CompletableFuture<List<Page>> nearest(
+            ReaderConnection connection, Map<Integer, Long> offsets, List<Page> pages) {
+        List<TopicPartition> names = offsets.keySet().stream()
+                .map(partition -> new TopicPartition(topic.name(), partition))
+                .toList();
+        PartitionOperations operations = new PartitionOperations(connection);
+        return operations
+                .offsets(names, IsolationLevel.READ_COMMITTED, (name, query) -> query.setTimestamp(EARLIEST))
+                .thenCombine(
+                        operations.offsets(
+                                names, IsolationLevel.READ_COMMITTED, (name, query) -> query.setTimestamp(LATEST)),
+                        (starts, ends) -> {
+                            // ListOffsets names the topic, and needs only DESCRIBE.
+                            requireTopic();
+                            requirePermission();
+                            starts.forEach((name, start) -> {
+                                var end = ends.get(name);
+                                if (succeeded(Errors.forCode(start.errorCode()))
+                                        && succeeded(Errors.forCode(end.errorCode()))) {
+                                    pages.add(Page.nearest(
+                                            name.partition(),
+                                            offsets.get(name.partition()),
+                                            start.offset(),
+                                            end.offset()));
+                                }
+                            });
+                            return pages;
+                        });
+    }
+
+    /** Returns false after a temporary error, and throws after any other. */
+    private boolean succeeded(Errors error) {
+        if (error == Errors.NONE) {
+            return true;
+        }
+        requireTopic();
+        if (error.exception() instanceof RetriableException) {
+            return false;
+        }
+        throw error.exception("cannot read topic " + topic.name() + ": " + error.message());
+    }
+
+    void requireTopic() {
+        if (reader.services().metadata().image().topic(topic.id()).isEmpty()) {
+            throw new UnknownTopicIdException("topic " + topic.name() + " was deleted");
+        }
+    }
+
+    void requirePermission() {
+        if (!reader.services().authorizer().allowsRead(caller, topic)) {
+            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("not authorized to read topic " + topic.name());
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.braid.broker.reader;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.Record;
+
+/** The committed records in a range of one partition's offsets. Readers share pages, so nobody may change the records. Thread-safe. */
+public final class Page {
+    /** The estimated heap size of a record or header, apart from its bytes. */
+    private static final int OBJECT_BYTES = 160;
+
+    private static final int MAX_ENCODINGS = 4;
+
+    /** A batch that is too large to decode. */
+    public record Oversized(long offset, long timestampMs, int sizeBytes) {}
+
+    /** The properties that the parts of a page inherit. Each part retains the entire fetched buffer. */
+    private record Origin(int partition, long logStart, long end, int heapBytes) {}
+
+    private final Origin origin;
+    private final long requested;
+    private final long from;
+    private final long next;
+    private final List<Record> records;
+    private final List<Oversized> oversized;
+    private final AtomicBoolean delivered = new AtomicBoolean();
+    private final Map<Object, byte[]> encodings = new ConcurrentHashMap<>(2);
+
+    private Page(Origin origin, long requested, long from, long next, List<Record> records, List<Oversized> oversized) {
+        this.origin = origin;
+        this.requested = requested;
+        this.from = from;
+        this.next = next;
+        this.records = records;
+        this.oversized = oversized;
+    }
+
+    /** Returns an empty page at the available offset that is nearest to the requested one. */
+    static Page nearest(int partition, long requested, long logStart, long end) {
+        long from = Math.max(logStart, Math.min(requested, end));
+        return new Page(
+                new Origin(partition, logStart, end, OBJECT_BYTES),
+                requested == SharedReader.LATEST ? from : requested,
+                from,
+                from,
+                List.of(),
+                List.of());
+    }
+
+    /** Decodes records until they need {@code maxBytes} of heap. The record that crosses the limit is the last one. */
+    static Page decode(Fetched fetched, long from, int maxBytes) {
+        List<Record> records = new ArrayList<>();
+        List<Oversized> oversized = new ArrayList<>(0);
+        int[] bytes = {0};
+        long[] limit = {Long.MAX_VALUE};
+        long scanned = RecordScan.forEach(
+                fetched,
+                from,
+                record -> {
+                    if (!oversized.isEmpty()) {
+                        limit[0] = record.offset();
+                        return false;
+                    }
+                    for (Header header : record.headers()) { // decoded lazily, which must precede the sharing
+                        var unusedKey = header.key();
+                        var unusedValue = header.value();
+                    }
+                    records.add(record);
+                    bytes[0] += record.sizeInBytes() + OBJECT_BYTES * (1 + record.headers().length);
+                    return bytes[0] < maxBytes;
+                },
+                (offset, timestampMs, size) -> oversized.add(new Oversized(offset, timestampMs, size)));
+        int heapBytes = OBJECT_BYTES + bytes[0] + fetched.batches().capacity();
+        return new Page(
+                new Origin(fetched.partition(), fetched.logStart(), fetched.end(), heapBytes),
+                from,
+                from,
+                Math.min(scanned, limit[0]),
+                records,
+                oversized);
+    }
+
+    public int partition() {
+        return origin.partition();
+    }
+
+    /** Returns the records in offset order. Markers, aborted records and compaction can leave a page without any. */
+    public List<Record> records() {
+        return records;
+    }
+
+    /** Returns the batches that were not decoded, which follow the {@link #records}. */
+    public List<Oversized> oversized() {
+        return oversized;
+    }
+
+    /** Returns the reader's position before this page. */
+    public long requested() {
+        return requested;
+    }
+
+    /** Returns the start of the range, which is the requested offset if that is available. */
+    public long from() {
+        return from;
+    }
+
+    /** Returns the offset at which to continue. */
+    public long next() {
+        return next;
+    }
+
+    public long logStart() {
+        return origin.logStart();
+    }
+
+    /** Returns the last stable offset at the time of the fetch. */
+    public long end() {
+        return origin.end();
+    }
+
+    public boolean atEnd() {
+        return next >= end();
+    }
+
+    /** Returns whether records at or after the requested offset were deleted. */
+    public boolean overtaken() {
+        return requested < from;
+    }
+
+    /** Returns whether the requested offset is beyond the end of the log. */
+    public boolean truncated() {
+        return requested > from;
+    }
+
+    /** Returns the decompressed size of the records. */
+    public int sizeInBytes() {
+        int bytes = 0;
+        for (Record record : records) {
+            bytes += record.sizeInBytes();
+        }
+        return bytes;
+    }
+
+    /** Returns an upper bound of the heap that this page retains. */
+    public int heapBytes() {
+        return origin.heapBytes();
+    }
+
+    /** Encodes this page once for all readers that pass an equal {@code format}. Nobody may change the result. */
+    public byte[] encoded(Object format, Function<Page, byte[]> encoder) {
+        byte[] known = encodings.get(format);
+        if (known != null) {
+            return known;
+        }
+        return encodings.size() < MAX_ENCODINGS
+                ? encodings.computeIfAbsent(format, any -> encoder.apply(this))
+                : encoder.apply(this);
+    }
+
+    /** Returns the rest of this page for a reader at an offset below {@link #next}. */
+    public Page startingAt(long offset) {
+        return offset == requested ? this : select(offset, records);
+    }
+
+    /** Returns some records for a reader at {@code offset}, who needs no other record from there to the page's end. */
+    Page select(long offset, List<Record> selected) {
+        return new Page(
+                origin,
+                offset,
+                offset,
+                next,
+                selected.stream().filter(record -> record.offset() >= offset).toList(),
+                oversized.stream().filter(batch -> batch.offset() >= offset).toList());
+    }
+
+    Page requestedAt(long offset) {
+        return new Page(origin, offset, from, next, records, oversized);
+    }
+
+    /** Returns the bytes that a delivery adds to the fetch's quota usage, which covers the first delivery. */
+    long onDelivery() {
+        return delivered.getAndSet(true) ? sizeInBytes() : 0;
+    }
+}

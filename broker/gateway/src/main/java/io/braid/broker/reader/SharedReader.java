@@ -1,0 +1,158 @@
+package io.braid.broker.reader;
+
+import io.braid.broker.access.Caller;
+import io.braid.image.TopicImage;
+import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.braid.protocol.network.SharedBudget;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.EventExecutor;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads committed records for the streams of a node. All readers of one user share their fetches, which have that
+ * user's permissions and quotas. Nothing is cached: a read of existing records always reaches the leader.
+ *
+ * <p>Thread-safe. Call a method on the event loop that you pass to it. Its futures complete there, and fail with Kafka's
+ * {@code ApiException}s.
+ */
+public final class SharedReader implements AutoCloseable {
+    /** The offset that represents the end of a partition. */
+    public static final long LATEST = Long.MAX_VALUE;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedReader.class);
+    private static final long READ_TIMEOUT_MS = 10_000;
+    /** The limit for unshared fetches in flight on one event loop, which bounds their memory when many readers resume. */
+    private static final int MAX_DIRECT_READS = 32;
+
+    private static final long MAX_QUEUED_BYTES = 32 << 20;
+    /** Avoids the ids of real connections and of the other internal clients. */
+    private static final long FIRST_CONNECTION_ID = 3L << 48;
+
+    private static final InetSocketAddress ANY_HOST =
+            new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("0.0.0.0"), 0);
+
+    private final ReaderServices services;
+    private final SharedBudget queues;
+    private final FutureTopics futureTopics;
+    private final AtomicLong connectionIds = new AtomicLong(FIRST_CONNECTION_ID);
+    private final Map<EventExecutor, ConcurrencyLimiter> turns = new ConcurrentHashMap<>();
+    private final Map<Caller, List<Fanout>> fanouts = new HashMap<>(); // guarded by this
+    private volatile boolean closed;
+
+    public SharedReader(ReaderServices services) {
+        this.services = services;
+        this.queues = services.heap().part(services.heap().setting(), MAX_QUEUED_BYTES);
+        this.futureTopics = new FutureTopics(services);
+        services.metadata().onImage(futureTopics::onImage);
+    }
+
+    /**
+     * Reads existing records, with one request if the offset is within the log. Retries through leader changes.
+     *
+     * @param maxBytes limits the fetched batches, except for the first
+     */
+    public CompletableFuture<Page> read(
+            Caller caller, EventExecutor loop, TopicImage topic, int partition, long offset, int maxBytes) {
+        return new DirectReads(this, caller, loop, topic)
+                .read(partition, offset, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS);
+    }
+
+    /**
+     * Follows partitions. Throws an {@code ApiException} if the caller may not read the topic, or the budget is exhausted.
+     *
+     * @param offsets the start in each partition
+     * @param key selects the records with this key, and those whose key names a schema, which only the caller can compare
+     */
+    public Subscription subscribe(
+            Caller caller, EventExecutor loop, TopicImage topic, Map<Integer, Long> offsets, Optional<byte[]> key) {
+        return new Subscription(new DirectReads(this, caller, loop, topic), offsets, key);
+    }
+
+    /** Completes on a worker thread once a topic exists. Authorize the reader first, and cancel the future when it leaves. */
+    public CompletableFuture<TopicImage> awaitTopic(String name) {
+        return futureTopics.await(name);
+    }
+
+    /** Returns the readers with which a caller shares a topic: those on any host, unless an ACL requires the caller's host. */
+    Fanout fanout(Caller caller, EventExecutor loop, TopicImage topic) {
+        Caller anywhere = at(caller, ANY_HOST);
+        return fanout(
+                services.authorizer().quietly().allowsRead(anywhere, topic)
+                        ? anywhere
+                        : at(
+                                caller,
+                                new InetSocketAddress(caller.remoteAddress().getAddress(), 0)),
+                loop);
+    }
+
+    private static Caller at(Caller caller, InetSocketAddress host) {
+        return new Caller(caller.principal(), caller.listener(), host, caller.clientId());
+    }
+
+    private synchronized Fanout fanout(Caller user, EventExecutor loop) {
+        List<Fanout> all = fanouts.computeIfAbsent(user, any -> new ArrayList<>());
+        for (Fanout known : all) {
+            if (known.loop() == loop) {
+                return known;
+            }
+        }
+        Fanout created = new Fanout(
+                this,
+                user,
+                loop,
+                all.isEmpty() ? new SharedFetch(this, user, loop) : all.get(0).fetch());
+        all.add(created);
+        return created;
+    }
+
+    synchronized void remove(Fanout fanout) {
+        fanouts.get(fanout.user()).remove(fanout);
+        fanouts.remove(fanout.user(), List.of());
+    }
+
+    ReaderConnection connect(Caller caller, EventExecutor loop) {
+        return new ReaderConnection(services, connectionIds.incrementAndGet(), caller, loop);
+    }
+
+    ConcurrencyLimiter turns(EventExecutor loop) {
+        return turns.computeIfAbsent(loop, any -> new ConcurrencyLimiter(MAX_DIRECT_READS));
+    }
+
+    ReaderServices services() {
+        return services;
+    }
+
+    SharedBudget queues() {
+        return queues;
+    }
+
+    static void post(Executor thread, Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("dropped a reader's task during shutdown", e);
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Stops the shared fetches. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
