@@ -39,7 +39,10 @@ record JoinTransaction(Join join, Reply<Joined> reply) implements TransactionReq
         } else {
             boolean open = state.status() == TransactionStatus.ONGOING;
             boolean known = open && state.participants().contains(join.participant());
-            if (!known && join.announced() && !(open && join.moved())) {
+            // kafka-clients adopts a lower transaction.version before it sends a transaction's last batches. These
+            // cannot
+            // be late batches of an earlier transaction, because none has ended in this epoch.
+            if (!known && join.announced() && !state.bumpsEpoch() && !(open && join.moved())) {
                 context.respond(reply, Joined.failed(Errors.INVALID_TXN_STATE));
                 return;
             }

@@ -113,6 +113,24 @@ class TransactionCoreTest {
     }
 
     @Test
+    void clientMayChangeToOldProtocolBeforeItsLastBatch() {
+        ProducerIdentity producer = begin("t");
+        driver.join("t", producer, 1, false);
+        assertThat(driver.join("t", producer, 2, true).response.error()).isEqualTo(Errors.NONE);
+        assertThat(driver.state("t").participants().contains(Participant.shard(2)))
+                .isTrue();
+    }
+
+    @Test
+    void lateBatchIsRejectedAfterChangeToOldProtocol() {
+        ProducerIdentity producer = begin("t");
+        driver.join("t", producer, 1, false);
+        driver.end("t", producer, true, false);
+        driver.acknowledgeMarkers();
+        assertThat(driver.join("t", producer, 1, true).response.error()).isEqualTo(Errors.INVALID_TXN_STATE);
+    }
+
+    @Test
     void firstBatchOfNewClientStartsTransaction() {
         ProducerIdentity producer = begin("t");
         assertThat(driver.join("t", producer, 7, false).response.error()).isEqualTo(Errors.NONE);
