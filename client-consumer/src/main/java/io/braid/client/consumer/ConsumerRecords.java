@@ -17,9 +17,9 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
     private final int count;
     private volatile Map<TopicPartition, List<List<ConsumerRecord<K, V>>>> runsByPartition; // built on first use
 
-    private ConsumerRecords(List<List<ConsumerRecord<K, V>>> runs) {
+    ConsumerRecords(List<List<ConsumerRecord<K, V>>> runs, int count) {
         this.runs = runs;
-        this.count = runs.stream().mapToInt(List::size).sum();
+        this.count = count;
     }
 
     /**
@@ -27,11 +27,13 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
      * and tests.
      */
     public static <K, V> ConsumerRecords<K, V> of(List<List<ConsumerRecord<K, V>>> runs) {
-        return new ConsumerRecords<>(runs.stream().filter(run -> !run.isEmpty()).toList());
+        return new ConsumerRecords<>(
+                runs.stream().filter(run -> !run.isEmpty()).toList(),
+                runs.stream().mapToInt(List::size).sum());
     }
 
     public static <K, V> ConsumerRecords<K, V> empty() {
-        return new ConsumerRecords<>(List.of());
+        return new ConsumerRecords<>(List.of(), 0);
     }
 
     public int count() {

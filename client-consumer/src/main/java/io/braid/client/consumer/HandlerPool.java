@@ -176,7 +176,7 @@ final class HandlerPool<K, V> {
     }
 
     private void giveBack(Chunk chunk, long next, boolean done) {
-        if (shared.finish(chunk, next, done, false).mayFetch()) {
+        if (shared.finish(chunk, next, done)) {
             wake.run();
         }
     }

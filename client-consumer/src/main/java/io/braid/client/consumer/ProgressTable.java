@@ -84,12 +84,15 @@ final class ProgressTable {
     void prefetch(ScannedBatches batches) {
         if (words.length > CACHED_WORDS && batches.names().partitions().isEmpty()) {
             IntArrayList slots = new IntArrayList();
-            batches.forEach((partition, kind, firstOffset, batch) ->
-                    slots.addInt((Hashing.hash(partition) * WORDS) & (words.length - 1)));
+            batches.forEachPartition(partition -> slots.addInt(homeOf(partition)));
             for (int i = 0; i < slots.size(); i++) {
                 prefetched += words[slots.getInt(i)];
             }
         }
+    }
+
+    void prefetch(int partition) {
+        prefetched += words[homeOf(partition)];
     }
 
     IntStream partitions() {
@@ -276,10 +279,14 @@ final class ProgressTable {
         return (int) ((word & ~DIRTY) >>> Integer.SIZE) - 1;
     }
 
+    private int homeOf(int partition) {
+        return (Hashing.hash(partition) * WORDS) & (words.length - 1);
+    }
+
     /** Returns the partition's entry, or the free slot for it. */
     private int find(int partition) {
         int mask = words.length - 1;
-        int at = (Hashing.hash(partition) * WORDS) & mask;
+        int at = homeOf(partition);
         while (words[at] != 0 && partitionOf(words[at]) != partition) {
             at = (at + WORDS) & mask;
         }

@@ -115,7 +115,7 @@ final class ReceivedChunks {
      * @return false, without changing anything, if there is no complete batch
      */
     boolean add(AssignedPartition partition, ByteBuffer received, List<AbortedTransaction> aborted, Frame frame) {
-        ByteBuffer batches = received.slice();
+        ByteBuffer batches = partition.attached ? received : received.slice(); // A scanned batch has its own buffer.
         BatchWalk.End end = BatchWalk.end(batches, partition.fetchOffset);
         if (end.bytes() == 0) {
             return false;

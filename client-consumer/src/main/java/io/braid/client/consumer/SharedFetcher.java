@@ -1,6 +1,8 @@
 package io.braid.client.consumer;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -11,6 +13,8 @@ import java.util.function.Function;
  * lock is held for state changes, but never while records are decoded. Thread-safe.
  */
 final class SharedFetcher {
+    private static final int MAX_TAKEN = 64;
+
     private final Fetcher fetcher;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
@@ -72,14 +76,6 @@ final class SharedFetcher {
         }
     }
 
-    /**
-     * The result of handing back a chunk.
-     *
-     * @param wanted whether the records that were read are still valid
-     * @param mayFetch whether a fetch can now be sent, so the caller must wake the fetch loop
-     */
-    record Finished(boolean wanted, boolean mayFetch) {}
-
     Chunk take() {
         lock.lock();
         try {
@@ -89,14 +85,37 @@ final class SharedFetcher {
         }
     }
 
-    /** See {@link Fetcher#finish}. */
-    Finished finish(Chunk chunk, long nextOffset, boolean done, boolean first) {
+    /**
+     * Takes one chunk, or several of a scan, whose chunks are too small to be worth a lock each. All but the last
+     * together have fewer records than the limit.
+     */
+    List<Chunk> take(int maxRecords) {
+        List<Chunk> chunks = new ArrayList<>();
+        lock.lock();
+        try {
+            long left = maxRecords;
+            while (left > 0 && chunks.size() < MAX_TAKEN) {
+                Chunk chunk = fetcher.take();
+                if (chunk == null) {
+                    break;
+                }
+                chunks.add(chunk);
+                left -= chunk.partition.attached ? chunk.nextOffset - chunk.fromOffset : left;
+            }
+            return chunks;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link Fetcher#finish}. Returns whether the caller must wake the fetch loop. */
+    boolean finish(Chunk chunk, long nextOffset, boolean done) {
         long nowNs = System.nanoTime();
         lock.lock();
         try {
             int epoch = done || chunk.reader == null ? chunk.nextEpoch : chunk.reader.leaderEpoch();
-            boolean wanted = fetcher.finish(chunk, nextOffset, epoch, done, first, nowNs);
-            return new Finished(wanted, fetcher.mayFetch(nowNs));
+            fetcher.finish(chunk, nextOffset, epoch, done, false, nowNs);
+            return fetcher.mayFetch(nowNs);
         } finally {
             lock.unlock();
         }

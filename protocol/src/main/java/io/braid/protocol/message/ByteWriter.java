@@ -1,6 +1,8 @@
 package io.braid.protocol.message;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +15,14 @@ public final class ByteWriter {
     private byte[] bytes;
     private int size;
 
+    /** The values of {@link #writeSharedBytes}, or null if there are none. */
+    private List<Shared> shared;
+
+    private int sharedBytes;
+
+    /** Bytes that belong before an index of {@link #bytes}. */
+    private record Shared(int at, ByteBuffer value) {}
+
     public ByteWriter() {
         this(256);
     }
@@ -22,16 +32,27 @@ public final class ByteWriter {
     }
 
     public int size() {
-        return size;
+        return size + sharedBytes;
     }
 
     /** Returns a copy of the bytes written. */
     public byte[] toByteArray() {
-        return Arrays.copyOf(bytes, size);
+        if (shared == null) {
+            return Arrays.copyOf(bytes, size);
+        }
+        ByteBuffer all = ByteBuffer.allocate(size());
+        int from = 0;
+        for (Shared next : shared) {
+            all.put(bytes, from, next.at() - from).put(next.value().duplicate());
+            from = next.at();
+        }
+        return all.put(bytes, from, size - from).array();
     }
 
     public void clear() {
         size = 0;
+        shared = null;
+        sharedBytes = 0;
     }
 
     public void writeByte(int value) {
@@ -100,6 +121,16 @@ public final class ByteWriter {
     public void writeBytes(byte[] value) {
         writeVarint(value.length);
         writeRaw(value);
+    }
+
+    /** Like {@link #writeBytes}, but only {@link #toByteArray} copies the value, so it must not change until then. */
+    public void writeSharedBytes(ByteBuffer value) {
+        writeVarint(value.remaining());
+        if (value.hasRemaining()) {
+            shared = shared == null ? new ArrayList<>() : shared;
+            shared.add(new Shared(size, value));
+            sharedBytes = Math.addExact(sharedBytes, value.remaining());
+        }
     }
 
     /** Writes the bytes without a length. */

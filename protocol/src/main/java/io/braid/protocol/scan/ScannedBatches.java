@@ -5,7 +5,7 @@ import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /**
  * The stored batches that a scan found in one shard, in log order. Each is preceded by its partition (int32), its
@@ -13,7 +13,7 @@ import java.util.Arrays;
  * partition is an index into {@link #names}. Immutable.
  */
 public final class ScannedBatches {
-    public static final ScannedBatches EMPTY = new ScannedBatches(new byte[0], Matches.NONE);
+    public static final ScannedBatches EMPTY = new ScannedBatches(ByteBuffer.allocate(0), Matches.NONE);
 
     /** The number of bytes that precede each batch. */
     public static final int PREFIX_BYTES = 9;
@@ -60,11 +60,11 @@ public final class ScannedBatches {
         void visit(int partition, Kind kind, long firstOffset, ByteBuffer batch);
     }
 
-    private final byte[] bytes;
+    private final ByteBuffer bytes;
 
     private final Matches names;
 
-    private ScannedBatches(byte[] bytes, Matches names) {
+    private ScannedBatches(ByteBuffer bytes, Matches names) {
         this.bytes = bytes;
         this.names = names;
     }
@@ -78,40 +78,63 @@ public final class ScannedBatches {
     }
 
     public int sizeInBytes() {
-        return bytes.length;
+        return bytes.limit();
+    }
+
+    /** Visits only the partition of each batch. */
+    public void forEachPartition(IntConsumer visitor) {
+        int prefix = 0;
+        while (prefix < bytes.limit()) {
+            visitor.accept(bytes.getInt(prefix));
+            int at = prefix + PREFIX_BYTES;
+            prefix = at + Kind.of(bytes.get(prefix + Integer.BYTES)).sentBytes(bytes, at);
+        }
     }
 
     public void forEach(Visitor visitor) {
-        ByteBuffer all = ByteBuffer.wrap(bytes);
         int prefix = 0;
-        while (prefix < bytes.length) {
+        while (prefix < bytes.limit()) {
             int at = prefix + PREFIX_BYTES;
-            Kind kind = Kind.of(all.get(prefix + Integer.BYTES));
-            int size = kind.sentBytes(all, at);
-            long firstOffset = BatchHeader.baseOffset(all, at) + all.getInt(at - Integer.BYTES);
-            visitor.visit(all.getInt(prefix), kind, firstOffset, all.slice(at, size));
+            Kind kind = Kind.of(bytes.get(prefix + Integer.BYTES));
+            int size = kind.sentBytes(bytes, at);
+            long firstOffset = BatchHeader.baseOffset(bytes, at) + bytes.getInt(at - Integer.BYTES);
+            visitor.visit(bytes.getInt(prefix), kind, firstOffset, bytes.slice(at, size));
             prefix = at + size;
         }
     }
 
     void write(ByteWriter out) {
-        out.writeBytes(bytes);
+        out.writeSharedBytes(bytes);
         names.write(out);
     }
 
     static ScannedBatches read(ByteReader in) {
-        return new ScannedBatches(in.readBytes(), Matches.read(in));
+        return new ScannedBatches(ByteBuffer.wrap(in.readBytes()), Matches.read(in));
     }
 
     /** Collects batches. Owned by one thread. */
     public static final class Builder {
         private ByteBuffer buffer = ByteBuffer.allocate(0);
+        private int expectedBytes;
+
+        /** Makes the next growth of the buffer large enough for this many further bytes. */
+        public void expect(int moreBytes) {
+            expectedBytes = sizeInBytes() + moreBytes;
+        }
+
+        /** Frees the buffer's unused part if that exceeds the used part. */
+        public void trim() {
+            expectedBytes = 0;
+            if (buffer.remaining() > buffer.position()) {
+                buffer = ByteBuffer.allocate(buffer.position()).put(buffer.flip());
+            }
+        }
 
         /** Copies the batch at an index of a buffer. */
         public Builder add(int partition, Kind kind, long logStartOffset, ByteBuffer from, int at) {
             int size = kind.sentBytes(from, at);
             if (buffer.remaining() < PREFIX_BYTES + size) {
-                buffer = ByteBuffer.allocate(2 * buffer.position() + PREFIX_BYTES + size)
+                buffer = ByteBuffer.allocate(Math.max(expectedBytes, 2 * buffer.position() + PREFIX_BYTES + size))
                         .put(buffer.flip());
             }
             int deleted = (int) Math.max(0, logStartOffset - BatchHeader.baseOffset(from, at));
@@ -125,9 +148,7 @@ public final class ScannedBatches {
         }
 
         public ScannedBatches build() {
-            return sizeInBytes() == 0
-                    ? EMPTY
-                    : new ScannedBatches(Arrays.copyOf(buffer.array(), sizeInBytes()), Matches.NONE);
+            return sizeInBytes() == 0 ? EMPTY : new ScannedBatches(buffer.slice(0, sizeInBytes()), Matches.NONE);
         }
     }
 }

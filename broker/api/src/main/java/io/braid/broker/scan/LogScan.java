@@ -151,7 +151,12 @@ final class LogScan {
             if (startsInOlderFormat() && entries.mayHoldUncounted(selection.topics())) {
                 stop(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
             } else {
-                readSegments(shares, sink);
+                builder.expect(Math.min(MAX_STEP_BYTES, shares.turnBytes()));
+                try {
+                    readSegments(shares, sink);
+                } finally {
+                    builder.trim();
+                }
             }
         } catch (NotCachedException e) {
             download = e.loaded();
