@@ -4,8 +4,11 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
 import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
+import io.braid.image.Erasure;
 import io.braid.image.FeatureRange;
+import io.braid.image.MetadataRecord;
 import io.braid.image.Restore;
+import io.braid.image.Standby;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -441,6 +444,35 @@ public sealed interface Command {
             return change instanceof MirrorChange.DeleteOrphans
                     ? MetadataVersion.UNATTENDED_STANDBY
                     : MetadataVersion.MIRRORING;
+        }
+    }
+
+    /**
+     * Adds an erasure, or changes its state. Starting an erasure of topics deletes a batch of them, and takes effect only
+     * with the last batch, so the sender repeats the command. The value is the number of deleted topics.
+     *
+     * @param previous the state that the sender saw, or empty for a new erasure
+     */
+    record AlterErasure(Erasure erasure, Optional<Erasure.State> previous) implements Command {
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.ERASURES;
+        }
+    }
+
+    /** Updates receipts. Ignores erasures that are no longer in the given state. */
+    record ReportErasures(Erasure.State state, List<MetadataRecord.ErasureProgressed> reports) implements Command {
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.ERASURES;
+        }
+    }
+
+    /** Registers a standby, or removes one that has no scopes. */
+    record AlterStandby(Standby standby) implements Command {
+        @Override
+        public short sinceMetadataVersion() {
+            return MetadataVersion.ERASURES;
         }
     }
 

@@ -117,6 +117,9 @@ import java.util.Optional;
  *                                             Level 15
  * 30            DemoteBroker                broker id varint, broker epoch varlong, demoted bool. Level 15
  * 31            AlterSchemas                change, owner string, byte limit int64. Level 15
+ * 32            AlterErasure                erasure, as in ErasureCodecs, and optional previous state. Level 16
+ * 33            ReportErasures              state, list of reports. Level 16
+ * 34            AlterStandby                standby. Level 16
  * </pre>
  */
 public final class CommandCodec {
@@ -236,6 +239,9 @@ public final class CommandCodec {
             .add(28, Command.AlterRestore.class, RestoreCodecs.RESTORE, SINT32)
             .add(30, Command.DemoteBroker.class, VARINT, VARLONG, BOOL)
             .add(31, Command.AlterSchemas.class, SchemaCodecs.CHANGE, SchemaCodecs.QUOTA)
+            .add(32, Command.AlterErasure.class, ErasureCodecs.ERASURE, ErasureCodecs.STATE.optional())
+            .add(33, Command.ReportErasures.class, ErasureCodecs.STATE, ErasureCodecs.REPORT.list())
+            .add(34, Command.AlterStandby.class, ErasureCodecs.STANDBY)
             .add(
                     CREATE_RESTORED_TOPICS,
                     Command.CreateRestoredTopics.class,

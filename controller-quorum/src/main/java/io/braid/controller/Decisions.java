@@ -131,6 +131,15 @@ final class Decisions {
         if (command instanceof Command.CreateRestoredTopics create) {
             return RestoreDecisions.create(create, image);
         }
+        if (command instanceof Command.AlterErasure alter) {
+            return ErasureDecisions.alter(alter, image, index);
+        }
+        if (command instanceof Command.ReportErasures report) {
+            return ErasureDecisions.report(report, image);
+        }
+        if (command instanceof Command.AlterStandby alter) {
+            return ErasureDecisions.alter(alter.standby(), image);
+        }
         if (command instanceof Command.AlterSchemas alter) {
             return SchemaDecisions.decide(alter, image);
         }

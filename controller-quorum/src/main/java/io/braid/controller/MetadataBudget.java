@@ -103,6 +103,9 @@ public final class MetadataBudget {
             return estimate(mirror.change());
         } else if (command instanceof Command.AlterSchemas alter) {
             return estimate(alter.change());
+        } else if (command instanceof Command.AlterErasure alter
+                && alter.previous().isEmpty()) {
+            return alter.erasure().bytes();
         } else if (command instanceof Command.CreateDelegationToken create) {
             return Footprint.of(create.token());
         } else if (command instanceof Command.AlterAcls alter && alter.present()) {

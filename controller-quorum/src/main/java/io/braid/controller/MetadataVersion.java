@@ -176,6 +176,9 @@ public final class MetadataVersion {
     /** From this level on, logs record their deleted segments, and a shard whose only log is in a missing directory stays offline. */
     public static final short MISSING_LOGS = 16;
 
+    /** From this level on, the metadata stores erasures. */
+    public static final short ERASURES = 16;
+
     /** The latest level that this release supports. */
     public static final short LATEST = STAGED_RESTORES;
 

@@ -99,6 +99,10 @@ import java.util.List;
  * 27             RestoreChanged              restore. The 33rd restore replaces the one that finished first. Level 15
  * 28             BrokerDemoted               broker id varint, demoted bool. BrokerRegistered clears it. Level 15
  * 29             SchemasChanged              schema record. Level 15
+ * 30             ErasureChanged              erasure, as in ErasureCodecs. Level 16
+ * 31             ErasureProgressed           report. Level 16
+ * 32             ErasureRemoved              id int64. Level 16
+ * 33             StandbysChanged             list of standbys. Level 16
  * </pre>
  *
  * <p>A token is its id, owner and requester as strings, a list of renewer strings, and the issue, expiry and maximum
@@ -211,7 +215,11 @@ public final class RecordCodec {
             .add(26, MetadataRecord.MirrorStatesChanged.class, UUID, STRING, MirrorCodecs.STATE)
             .add(27, MetadataRecord.RestoreChanged.class, RestoreCodecs.RESTORE)
             .add(28, MetadataRecord.BrokerDemoted.class, VARINT, BOOL)
-            .add(29, MetadataRecord.SchemasChanged.class, SchemaCodecs.RECORD);
+            .add(29, MetadataRecord.SchemasChanged.class, SchemaCodecs.RECORD)
+            .add(30, MetadataRecord.ErasureChanged.class, ErasureCodecs.ERASURE)
+            .add(31, MetadataRecord.ErasureProgressed.class, Codec.INT64, ErasureCodecs.STEP.list(), BOOL)
+            .add(32, MetadataRecord.ErasureRemoved.class, Codec.INT64)
+            .add(33, MetadataRecord.StandbysChanged.class, ErasureCodecs.STANDBY.list());
 
     private RecordCodec() {}
 

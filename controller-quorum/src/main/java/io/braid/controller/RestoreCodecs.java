@@ -47,7 +47,7 @@ public final class RestoreCodecs {
     private RestoreCodecs() {}
 
     /** Encodes a constant as its index. */
-    private static <T> Codec<T> oneOf(List<T> values) {
+    static <T> Codec<T> oneOf(List<T> values) {
         return VARINT.as(
                 index -> {
                     if (index < 0 || index >= values.size()) {

@@ -188,6 +188,10 @@ public final class SnapshotCodec {
             image.delegationTokens().forEach(token -> record(new DelegationTokenChanged(token)));
             image.mirrorLinks().forEach(link -> record(new MetadataRecord.MirrorLinkChanged(link)));
             image.restores().all().forEach(restore -> record(new MetadataRecord.RestoreChanged(restore)));
+            image.erasures().all().forEach(erasure -> record(new MetadataRecord.ErasureChanged(erasure)));
+            if (!image.erasures().standbys().isEmpty()) {
+                record(new MetadataRecord.StandbysChanged(image.erasures().standbys()));
+            }
             image.schemas().forEachRecord(change -> record(new MetadataRecord.SchemasChanged(change)));
             image.storedTopics().forEach(stored -> TopicFileParts.describe(stored, out, this::flushIfFull));
         }

@@ -35,6 +35,7 @@ public final class ClusterImage {
             DelegationTokens.NONE,
             List.of(),
             Restores.NONE,
+            Erasures.NONE,
             SchemaTable.EMPTY,
             List.of(),
             TopicLimits.NONE,
@@ -81,6 +82,7 @@ public final class ClusterImage {
     private final DelegationTokens delegationTokens;
     private final List<MirrorLink> mirrorLinks;
     private final Restores restores;
+    private final Erasures erasures;
     private final SchemaTable schemas;
     /** Derived from configs. */
     private final List<ResourceConfig> clientMetrics;
@@ -99,7 +101,7 @@ public final class ClusterImage {
     private final short metadataVersion;
     private final long partitionCount;
 
-    /** The footprint of everything except topics and schemas. */
+    /** The footprint of everything except topics, schemas and erasures. */
     final long otherBytes;
 
     private final long nextProducerId;
@@ -114,6 +116,7 @@ public final class ClusterImage {
             DelegationTokens delegationTokens,
             List<MirrorLink> mirrorLinks,
             Restores restores,
+            Erasures erasures,
             SchemaTable schemas,
             List<ResourceConfig> clientMetrics,
             TopicLimits topicLimits,
@@ -136,6 +139,7 @@ public final class ClusterImage {
         this.delegationTokens = delegationTokens;
         this.mirrorLinks = mirrorLinks;
         this.restores = restores;
+        this.erasures = erasures;
         this.schemas = schemas;
         this.clientMetrics = clientMetrics;
         this.topicLimits = topicLimits;
@@ -263,9 +267,9 @@ public final class ClusterImage {
         return partitionCount;
     }
 
-    /** Returns the estimated heap usage of all topics, configs, ACLs, delegation tokens and schemas, in bytes. */
+    /** Returns the estimated heap usage of all topics, configs, ACLs, delegation tokens, schemas and erasures, in bytes. */
     public long footprint() {
-        return Footprint.of(topics.shapes, metadataVersion) + otherBytes + schemas.bytes();
+        return Footprint.of(topics.shapes, metadataVersion) + otherBytes + schemas.bytes() + erasures.bytes();
     }
 
     /** Visits every topic in name order. */
@@ -470,6 +474,11 @@ public final class ClusterImage {
         return restores;
     }
 
+    /** Returns the erasures. Images share the object until one changes. */
+    public Erasures erasures() {
+        return erasures;
+    }
+
     public SchemaTable schemas() {
         return schemas;
     }
@@ -562,6 +571,7 @@ public final class ClusterImage {
                         && mirrorLinks.equals(that.mirrorLinks)
                         && restores.all().equals(that.restores.all())
                         && schemas.equals(that.schemas)
+                        && erasures.sameAs(that.erasures)
                         && topics.sameAs(that.topics)
                         && configs.sameAs(that.configs));
     }

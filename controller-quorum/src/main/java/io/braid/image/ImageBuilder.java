@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
@@ -30,6 +31,7 @@ public final class ImageBuilder {
     private DelegationTokens delegationTokens;
     private List<MirrorLink> mirrorLinks;
     private Restores restores;
+    private Erasures erasures;
     private SchemaTable schemas;
     private List<ResourceConfig> clientMetrics;
     private TopicLimits topicLimits;
@@ -74,6 +76,7 @@ public final class ImageBuilder {
         delegationTokens = from.delegationTokens();
         mirrorLinks = from.mirrorLinks();
         restores = from.restores();
+        erasures = from.erasures();
         schemas = from.schemas();
         clientMetrics = from.clientMetrics();
         topicLimits = from.topicLimits();
@@ -126,6 +129,7 @@ public final class ImageBuilder {
                 delegationTokens,
                 mirrorLinks,
                 restores,
+                erasures,
                 schemas,
                 clientMetrics,
                 topicLimits,
@@ -395,6 +399,10 @@ public final class ImageBuilder {
 
     void putRestore(Restore restore) {
         restores = restores.with(restore);
+    }
+
+    void changeErasures(UnaryOperator<Erasures> change) {
+        erasures = change.apply(erasures);
     }
 
     void changeSchemas(SchemaRecord change) {

@@ -269,6 +269,38 @@ public sealed interface MetadataRecord {
         }
     }
 
+    /** An erasure was added, or changed its state or targets. */
+    record ErasureChanged(Erasure erasure) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.changeErasures(all -> all.with(erasure.id(), erasure));
+        }
+    }
+
+    /** Some lines of a receipt changed. */
+    record ErasureProgressed(long id, List<ErasureStep> steps, boolean complete) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.changeErasures(all -> all.with(id, all.get(id).orElseThrow().withSteps(steps, complete)));
+        }
+    }
+
+    /** An old receipt was discarded. */
+    record ErasureRemoved(long id) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.changeErasures(all -> all.with(id, null));
+        }
+    }
+
+    /** Replaces the list of standbys. */
+    record StandbysChanged(List<Standby> standbys) implements MetadataRecord {
+        @Override
+        public void applyTo(ImageBuilder image) {
+            image.changeErasures(all -> all.with(standbys));
+        }
+    }
+
     /** The schema registry changed. */
     record SchemasChanged(SchemaRecord change) implements MetadataRecord {
         @Override

@@ -9,6 +9,10 @@ import io.braid.image.Configs;
 import io.braid.image.ControllerImage;
 import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
+import io.braid.image.ErasedKeys;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureStep;
+import io.braid.image.ErasureTarget;
 import io.braid.image.FeatureRange;
 import io.braid.image.HostPattern;
 import io.braid.image.HostPermissions;
@@ -32,6 +36,7 @@ import io.braid.image.SchemaReference;
 import io.braid.image.SchemaVersion;
 import io.braid.image.SecretSettings;
 import io.braid.image.ShardImage;
+import io.braid.image.Standby;
 import io.braid.image.StoredSchema;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
@@ -86,6 +91,24 @@ class CodecTest {
             "e");
     private static final String RESTORE_HEX =
             "0000000000000007" + "016101016201030102" + "01700403" + "0102030405060708010178" + "0165";
+
+    private static final List<ErasureStep> STEPS = List.of(new ErasureStep("l", 9, "o"));
+    private static final String STEPS_HEX = "01" + "016c" + "0000000000000009" + "016f";
+    private static final Erasure ERASURE = new Erasure(
+            new Erasure.Request(7, TopicScope.topic("a"), 1, "u", 2, 3),
+            new Erasure.Origin(ID, 4, 5, true),
+            Erasure.State.RUNNING,
+            6,
+            new ErasedKeys(ID, List.of(ID)),
+            List.of(new ErasureTarget(ErasureTarget.Kind.DEAD_LETTERS, "d", ID, List.of(new ErasureTarget.End(1, 8)))),
+            STEPS);
+    private static final String ERASURE_HEX =
+            "0000000000000007016100010175" + "00000000000000020000000000000003" + ID_HEX + "04000000000000000501"
+                    + "0206" + ID_HEX + "01" + ID_HEX + "01010164" + ID_HEX + "010108" + STEPS_HEX;
+    private static final MetadataRecord.ErasureProgressed REPORT = new MetadataRecord.ErasureProgressed(7, STEPS, true);
+    private static final String REPORT_HEX = "0000000000000007" + STEPS_HEX + "01";
+    private static final Standby STANDBY = new Standby(ID, "s", List.of(TopicScope.prefix("a")));
+    private static final String STANDBY_HEX = ID_HEX + "0173" + "01016101";
 
     private static Arguments restoreIn(Restore.Phase phase, String hex) {
         return Arguments.of(
@@ -142,6 +165,10 @@ class CodecTest {
                         "1800" + ID_HEX + "01" + RELOCATION_HEX + "0900"),
                 Arguments.of(new MetadataRecord.PoolRemoved(2), "19000200"),
                 Arguments.of(new MetadataRecord.RestoreChanged(RESTORE), "1b00" + RESTORE_HEX + "00"),
+                Arguments.of(new MetadataRecord.ErasureChanged(ERASURE), "1e00" + ERASURE_HEX + "00"),
+                Arguments.of(REPORT, "1f00" + REPORT_HEX + "00"),
+                Arguments.of(new MetadataRecord.ErasureRemoved(7), "2000000000000000000700"),
+                Arguments.of(new MetadataRecord.StandbysChanged(List.of(STANDBY)), "210001" + STANDBY_HEX + "00"),
                 restoreIn(Restore.Phase.DONE, "02"),
                 restoreIn(Restore.Phase.SWAPPING, "05"),
                 restoreIn(Restore.Phase.FILLING, "06"),
@@ -266,6 +293,13 @@ class CodecTest {
                 step(new MoveStep.Release(new Location(1, 2)), "07000104"),
                 step(new MoveStep.ToReplicationFactor(3), "080006"),
                 Arguments.of(new Command.RemoveShards(List.of(5)), "1b00010500"),
+                Arguments.of(
+                        new Command.AlterErasure(ERASURE, Optional.of(Erasure.State.CANCELED)),
+                        "2000" + ERASURE_HEX + "010400"),
+                Arguments.of(
+                        new Command.ReportErasures(Erasure.State.WAITING, List.of(REPORT)),
+                        "21000001" + REPORT_HEX + "00"),
+                Arguments.of(new Command.AlterStandby(STANDBY), "2200" + STANDBY_HEX + "00"),
                 Arguments.of(new Command.AlterRestore(RESTORE, -1), "1c00" + RESTORE_HEX + "0100"),
                 Arguments.of(
                         new Command.CreateRestoredTopics(
