@@ -134,7 +134,7 @@ public final class AdminServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        AdminConnection.serve(
+                        HttpConnection.serve(
                                 channel, admin::handle, security, admin.handshakes, admin.connections, timeout);
                     }
                 })

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * until the service requests the body or responds. Receiving, responding and sending each have a timeout. Owned by the event loop of its connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel failure closes the channel
-final class AdminConnection extends ChannelInboundHandlerAdapter {
+final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** The time allowed to build and send a response under {@code /v1}. The routes have their own, shorter timeout. */
     private static final Duration API_TIMEOUT = Duration.ofSeconds(90);
 
@@ -86,7 +86,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
     /** Set when the connection accepts no further request; all input is then discarded. */
     private boolean closing;
 
-    private AdminConnection(
+    private HttpConnection(
             SocketChannel channel,
             HttpService service,
             ListenerSecurity security,
@@ -112,7 +112,7 @@ final class AdminConnection extends ChannelInboundHandlerAdapter {
             TlsTurns handshakes,
             OpenConnections connections,
             Duration timeout) {
-        AdminConnection connection = new AdminConnection(channel, service, security, connections, timeout);
+        HttpConnection connection = new HttpConnection(channel, service, security, connections, timeout);
         ChannelPipeline pipeline = channel.pipeline();
         BiConsumer<ChannelHandlerContext, String> rejection =
                 (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
