@@ -16,6 +16,7 @@
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-mirror</artifactId></dependency>
     <dependency><groupId>io.braid</groupId><artifactId>braid-broker-schema</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
 

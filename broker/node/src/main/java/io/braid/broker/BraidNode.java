@@ -145,6 +145,7 @@ public final class BraidNode implements AutoCloseable {
         }
         if (broker != null) {
             line.append(" inter-broker=").append(format(broker.replicationAddress()));
+            broker.streamAddress().ifPresent(address -> line.append(" stream=").append(format(address)));
         }
         return line.append(" admin=")
                 .append(format(admin.localAddress()))

@@ -157,8 +157,12 @@ final class BrokerRole implements AutoCloseable {
     }
 
     /** Opens the REST API under {@code /v1}. Call once the broker is serving. */
-    HttpService http() {
-        return components.listeners().openHttp();
+    HttpService http() throws IOException {
+        return components.listeners().openHttp(node.security());
+    }
+
+    Optional<InetSocketAddress> streamAddress() {
+        return components.listeners().streamAddress();
     }
 
     /** Returns the address of each client listener, in configuration order. */

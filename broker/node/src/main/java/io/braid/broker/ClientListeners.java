@@ -8,6 +8,7 @@ import io.braid.broker.component.Component;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.StreamKeys;
 import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.gateway.Gateway;
@@ -53,7 +54,8 @@ final class ClientListeners implements Component {
     private final ClientConnections connections;
     private final List<ProtocolServer> servers = new ArrayList<>();
     private final RegistryTunnel registry = new RegistryTunnel();
-    private Optional<HttpApi> http = Optional.empty();
+    private final Optional<StreamListener> streams;
+    private Optional<HttpInterface> http = Optional.empty();
 
     // Null until the listeners are bound.
     private Gateway gateway;
@@ -75,6 +77,8 @@ final class ClientListeners implements Component {
         this.connections = new ClientConnections(node.values(), node.runtime().names(), descriptors);
         node.metrics().gauges().bind(NodeGauges.Level.CONNECTIONS_LIMIT, connections::effectiveLimit);
         connections.quota().admit(data.quotas()::admits);
+        this.streams =
+                node.values().get(StreamKeys.LISTENER).map(address -> new StreamListener(node, descriptors.budget()));
     }
 
     @Override
@@ -181,10 +185,17 @@ final class ClientListeners implements Component {
     }
 
     /** Opens the REST API, once the listeners are bound. */
-    HttpApi openHttp() {
+    HttpApi openHttp(NodeSecurity security) throws IOException {
         http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway));
-        registry.open(http.get()::serve);
-        return http.get();
+        registry.open(http.get().admin()::serve);
+        if (streams.isPresent()) {
+            streams.get().open(http.get(), security.streams());
+        }
+        return http.get().admin();
+    }
+
+    Optional<InetSocketAddress> streamAddress() {
+        return streams.map(StreamListener::address);
     }
 
     List<InetSocketAddress> addresses() {
@@ -193,10 +204,11 @@ final class ClientListeners implements Component {
 
     @Override
     public void close() {
-        http.ifPresent(HttpApi::close);
+        http.ifPresent(open -> open.dispatcher().close());
         servers.forEach(ProtocolServer::close);
         if (gateway != null) {
             gateway.close();
         }
+        streams.ifPresent(StreamListener::close);
     }
 }

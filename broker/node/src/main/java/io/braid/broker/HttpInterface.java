@@ -11,11 +11,13 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SchemaRegistryKeys;
 import io.braid.broker.config.SslKeys;
+import io.braid.broker.config.StreamKeys;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.http.access.AclRoutes;
 import io.braid.broker.http.access.QuotaRoutes;
 import io.braid.broker.http.access.UserRoutes;
 import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.Dispatcher;
 import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.http.api.HttpAuthenticator;
 import io.braid.broker.http.api.OpenApiFile;
@@ -36,6 +38,7 @@ import io.braid.broker.http.registry.SubjectList;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
+import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.TrafficHistory;
 import io.braid.broker.schema.HttpTransport;
 import io.braid.broker.schema.RegistryConfig;
@@ -53,35 +56,48 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Wires the REST API together. */
-final class HttpInterface {
+/**
+ * Wires the REST API together.
+ *
+ * @param data the routes of {@code stream.listener}
+ */
+record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, HttpAuthenticator login) {
     private static final int THREADS = 2;
 
-    private HttpInterface() {}
-
-    static HttpApi open(
+    static HttpInterface open(
             BrokerContext node, Supplier<Map<String, Long>> storedBytes, Passwords passwords, Gateway gateway) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
         RecordSchemas schemas = new RecordSchemas(cluster, node.schemas(), registry(node));
+        List<Route> data = dataRoutes(cluster, schemas);
         List<Route> routes = routes(
                 cluster,
                 node.metrics().history(),
                 AccessConfig.of(config.values()).enabled(),
                 storedBytes,
-                schemas);
+                data);
         routes.add(schemas.requiredIdsRoute());
         routes.addAll(new RegistryRoutes(cluster, node.schemas()).routes());
-        return new HttpApi(
-                node.runtime(),
+        Dispatcher dispatcher =
+                new Dispatcher(gateway, node.runtime().pool("braid-http-%d", THREADS, 30, new LinkedBlockingQueue<>()));
+        node.metrics().gauges().bind(NodeGauges.Level.EVENT_STREAMS, dispatcher::streamCount);
+        HttpAuthenticator login = login(config, passwords);
+        HttpApi admin = new HttpApi(
                 new Router(routes),
-                gateway,
-                node.runtime().pool("braid-http-%d", THREADS, 30, new LinkedBlockingQueue<>()),
+                dispatcher,
                 names(config),
-                login(config, passwords),
+                login,
                 node.authorizer(),
                 memoryBytes(config),
                 node.clients().messages());
+        return new HttpInterface(admin, data, dispatcher, login);
+    }
+
+    /** Returns the routes that both listeners serve. */
+    static List<Route> dataRoutes(Cluster cluster, RecordSchemas schemas) {
+        List<Route> data = new ArrayList<>(new WorkerRoutes(cluster, schemas).routes());
+        data.addAll(new RecordRoutes(cluster, schemas).routes());
+        return data;
     }
 
     private static Optional<SchemaRegistry> registry(BrokerContext node) {
@@ -106,7 +122,7 @@ final class HttpInterface {
             TrafficHistory history,
             boolean aclsEnabled,
             Supplier<Map<String, Long>> storedBytes,
-            RecordSchemas schemas) {
+            List<Route> data) {
         List<Route> routes = new ArrayList<>();
         routes.add(OpenApiFile.route());
         routes.add(TimeRoute.route());
@@ -114,9 +130,8 @@ final class HttpInterface {
         routes.addAll(new ClusterRoutes(cluster, history, version()).routes());
         routes.addAll(new GroupRoutes(cluster).routes());
         routes.addAll(new QueueRoutes(cluster).routes());
-        routes.addAll(new WorkerRoutes(cluster, schemas).routes());
         routes.addAll(new TopicRoutes(cluster).routes());
-        routes.addAll(new RecordRoutes(cluster, schemas).routes());
+        routes.addAll(data);
         routes.addAll(new RuleRoutes(cluster).routes());
         routes.addAll(new TransactionRoutes(cluster).routes());
         routes.addAll(new MirrorRoutes(cluster).routes());
@@ -162,12 +177,17 @@ final class HttpInterface {
     }
 
     /** Returns the host names that the configuration gives this node. */
-    private static List<String> names(NodeConfig config) {
+    static List<String> names(NodeConfig config) {
         NodeConfig.Listeners listeners = config.listeners();
         Stream<HostPort> addresses = Stream.concat(listeners.clients().stream(), listeners.advertised().stream())
                 .map(Listener::address);
         return Stream.concat(
-                        Stream.concat(Stream.of(listeners.admin()), addresses).map(HostPort::host),
+                        Stream.concat(
+                                        Stream.concat(
+                                                Stream.of(listeners.admin()),
+                                                config.values().get(StreamKeys.LISTENER).stream()),
+                                        addresses)
+                                .map(HostPort::host),
                         config.values().get(NodeKeys.HTTP_HOST_NAMES).stream())
                 .filter(host -> !host.isEmpty())
                 .distinct()

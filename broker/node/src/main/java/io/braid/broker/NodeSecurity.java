@@ -26,12 +26,14 @@ import java.util.Optional;
  * @param peers the settings for connections between nodes
  * @param clients the settings for each entry of {@code listeners}, in order
  * @param admin the settings for {@code admin.listener}
+ * @param streams the settings for {@code stream.listener}
  * @param users the users to create in a cluster that has none
  */
 record NodeSecurity(
         ClusterTls.Ports peers,
         List<ListenerSecurity> clients,
         ListenerSecurity admin,
+        ListenerSecurity streams,
         MetricsLogin metrics,
         InitialUsers users) {
 
@@ -67,10 +69,13 @@ record NodeSecurity(
                 clients.add(of(ListenerConfig.of(config.values(), listener), files));
             }
         }
+        Optional<ListenerConfig> streams = ListenerConfig.ofStreams(config.values())
+                .filter(any -> config.node().isBroker());
         return new NodeSecurity(
                 ClusterTls.of(config, files),
                 clients,
                 of(ListenerConfig.ofAdmin(config.values()), files),
+                streams.isPresent() ? of(streams.get(), files) : ListenerSecurity.NONE,
                 MetricsLogin.read(config.values().get(NodeKeys.METRICS_PASSWORD_FILE)),
                 InitialUsers.read(
                         config.values().get(SaslKeys.INITIAL_USERS),

@@ -22,7 +22,9 @@ class HttpDescriptionTest {
     @Test
     void descriptionMatchesTheRoutes() throws IOException {
         Map<String, Set<String>> routes = new TreeMap<>();
-        for (Route route : HttpInterface.routes(new Cluster(1, null, null), null, false, Map::of, null)) {
+        Cluster cluster = new Cluster(1, null, null);
+        for (Route route :
+                HttpInterface.routes(cluster, null, false, Map::of, HttpInterface.dataRoutes(cluster, null))) {
             routes.put(
                     route.method().toLowerCase(Locale.ROOT) + " " + route.template(),
                     new TreeSet<>(route.parameters()));

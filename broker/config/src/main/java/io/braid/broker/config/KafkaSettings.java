@@ -114,7 +114,8 @@ record KafkaSettings(Map<String, String> texts, List<String> dropped) {
         List<String> own = Stream.of(
                         node.get(NodeKeys.LISTENERS).stream().map(Listener::name),
                         node.controllerListenerName().stream(),
-                        Stream.of(ListenerConfig.ADMIN))
+                        Stream.of(ListenerConfig.ADMIN),
+                        node.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM))
                 .flatMap(names -> names)
                 .toList();
         Predicate<String> configures = name -> key.startsWith(ListenerConfig.prefixFor(name));

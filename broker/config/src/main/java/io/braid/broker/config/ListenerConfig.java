@@ -19,6 +19,9 @@ public final class ListenerConfig {
     /** The name of {@code admin.listener} in per-listener keys. */
     static final String ADMIN = "ADMIN";
 
+    /** The name of {@code stream.listener} in per-listener keys. */
+    static final String STREAM = "STREAM";
+
     private final ConfigValues values;
     private final Listener listener;
     private final SecurityProtocol protocol;
@@ -53,6 +56,19 @@ public final class ListenerConfig {
                 isForClients(values, ADMIN)
                         ? SecurityProtocol.PLAINTEXT
                         : values.get(ListenerKeys.PROTOCOLS).getOrDefault(ADMIN, SecurityProtocol.PLAINTEXT));
+    }
+
+    /** Returns the settings of {@code stream.listener}, if it is set. It is configured under the listener name STREAM. */
+    public static Optional<ListenerConfig> ofStreams(ConfigValues values) {
+        return values.get(StreamKeys.LISTENER)
+                .map(address -> new ListenerConfig(
+                        values,
+                        new Listener(STREAM, address),
+                        values.get(ListenerKeys.PROTOCOLS).getOrDefault(STREAM, SecurityProtocol.PLAINTEXT)));
+    }
+
+    public boolean isForStreams() {
+        return listener.name().equals(STREAM) && !isForClients(values, STREAM);
     }
 
     static boolean isForClients(ConfigValues values, String name) {
@@ -92,6 +108,7 @@ public final class ListenerConfig {
                                 || name.startsWith("sasl.")
                                 || (name.startsWith(PREFIX)
                                         && !name.startsWith(PREFIX + "admin.")
+                                        && (!name.startsWith(prefixFor(STREAM)) || isForClients(values, STREAM))
                                         && !name.endsWith("." + ListenerKeys.GATEWAY)
                                         && !name.endsWith("." + ListenerKeys.DIRECT)));
     }

@@ -16,17 +16,18 @@ public record MemoryPlan(ConfigValues values, long heapBytes, long directBytes) 
     /** A setting may raise the share of client requests to this fraction of the direct memory, at the cost of the margin. */
     private static final int MAX_REQUESTS_DIVISOR = 4;
 
-    private static final Map<MemoryShare, ConfigKey<Integer>> PERCENT_KEYS = Map.of(
-            MemoryShare.CLIENT_METRICS, TelemetryKeys.HEAP_PERCENT,
-            MemoryShare.DECODED_REQUESTS, MemoryKeys.REQUEST_HEAP_PERCENT,
-            MemoryShare.LISTING_RESPONSES, MemoryKeys.RESPONSE_HEAP_PERCENT,
-            MemoryShare.HTTP_BODIES, NodeKeys.HTTP_MEMORY_PERCENT,
-            MemoryShare.METADATA, MemoryKeys.METADATA_HEAP_PERCENT,
-            MemoryShare.FETCH_SESSIONS, MemoryKeys.FETCH_SESSION_HEAP_PERCENT,
-            MemoryShare.STATE_CACHE, MemoryKeys.STATE_CACHE_HEAP_PERCENT,
-            MemoryShare.COORDINATORS, CoordinatorKeys.STATE_MAX_HEAP_PERCENT,
-            MemoryShare.STORED_COORDINATORS, CoordinatorKeys.LOAD_MAX_HEAP_PERCENT,
-            MemoryShare.UNSENT_RESPONSES, MemoryKeys.RESPONSE_BUFFER_PERCENT);
+    private static final Map<MemoryShare, ConfigKey<Integer>> PERCENT_KEYS = Map.ofEntries(
+            Map.entry(MemoryShare.CLIENT_METRICS, TelemetryKeys.HEAP_PERCENT),
+            Map.entry(MemoryShare.DECODED_REQUESTS, MemoryKeys.REQUEST_HEAP_PERCENT),
+            Map.entry(MemoryShare.LISTING_RESPONSES, MemoryKeys.RESPONSE_HEAP_PERCENT),
+            Map.entry(MemoryShare.HTTP_BODIES, NodeKeys.HTTP_MEMORY_PERCENT),
+            Map.entry(MemoryShare.METADATA, MemoryKeys.METADATA_HEAP_PERCENT),
+            Map.entry(MemoryShare.FETCH_SESSIONS, MemoryKeys.FETCH_SESSION_HEAP_PERCENT),
+            Map.entry(MemoryShare.STATE_CACHE, MemoryKeys.STATE_CACHE_HEAP_PERCENT),
+            Map.entry(MemoryShare.COORDINATORS, CoordinatorKeys.STATE_MAX_HEAP_PERCENT),
+            Map.entry(MemoryShare.STORED_COORDINATORS, CoordinatorKeys.LOAD_MAX_HEAP_PERCENT),
+            Map.entry(MemoryShare.UNSENT_RESPONSES, MemoryKeys.RESPONSE_BUFFER_PERCENT),
+            Map.entry(MemoryShare.LIVE_STREAMS, StreamKeys.MEMORY_PERCENT));
 
     private static final Map<MemoryShare, ConfigKey<Long>> BYTE_KEYS = Map.of(
             MemoryShare.TOPIC_CACHE, MemoryKeys.TOPIC_CACHE_BYTES,

@@ -94,10 +94,12 @@ final class NodeConfigChecks {
                     ListenerKeys.PROTOCOLS,
                     "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
+        ListenerConfig.ofStreams(values).ifPresent(this::streams);
         List<String> prefixes = Stream.of(
                         clients.stream().map(Listener::name),
                         values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES).stream(),
-                        Stream.of(ListenerConfig.ADMIN))
+                        Stream.of(ListenerConfig.ADMIN),
+                        values.get(StreamKeys.LISTENER).stream().map(address -> ListenerConfig.STREAM))
                 .flatMap(names -> names)
                 .map(ListenerConfig::prefixFor)
                 .toList();
@@ -108,6 +110,16 @@ final class NodeConfigChecks {
                         name, key.shown(text), "refers to a listener that is not defined in listeners"));
             }
         });
+    }
+
+    private void streams(ListenerConfig listener) {
+        if (!listener.isForStreams()) {
+            reject(StreamKeys.LISTENER, "uses the listener name STREAM; rename the listener of that name in listeners");
+        } else if (listener.hasSasl()) {
+            reject(
+                    ListenerKeys.PROTOCOLS,
+                    "maps STREAM to " + listener.protocol() + ", but stream.listener supports only PLAINTEXT or SSL");
+        }
     }
 
     private void gateways(List<Listener> clients) {
@@ -155,6 +167,7 @@ final class NodeConfigChecks {
         if (roles.contains(Role.BROKER)) {
             addresses.clients().forEach(l -> distinct(users, NodeKeys.LISTENERS, l.address(), ""));
             distinct(users, NodeKeys.INTER_BROKER_LISTENER, addresses.interBroker(), "");
+            values.get(StreamKeys.LISTENER).ifPresent(address -> distinct(users, StreamKeys.LISTENER, address, ""));
         }
         if (roles.contains(Role.CONTROLLER)) {
             distinct(users, NodeKeys.CONTROLLER_LISTENER, addresses.controller(), "");

@@ -551,6 +551,7 @@ public final class NodeKeys {
                     "Delegation tokens",
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
                     DelegationTokenKeys.all())
+            .section("Live streams", "See [live streams](../guides/live-streams.md).", StreamKeys.all())
             .section(
                     "TLS between nodes",
                     "",

@@ -5,15 +5,8 @@ import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.TlsTurns;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -45,8 +38,6 @@ public final class AdminServer implements AutoCloseable {
 
     private static final long CLOSE_MS = 2000;
     private static final String API_PREFIX = "/v1";
-    /** Limits the unprocessed input that a connection buffers while its request is in flight. */
-    private static final int MAX_READ_BYTES = 16 << 10;
 
     /** Writes the metrics. */
     @FunctionalInterface
@@ -66,8 +57,7 @@ public final class AdminServer implements AutoCloseable {
     private final Supplier<Optional<String>> failure;
     private final boolean tlsEnabled;
     private final ConsoleFiles console = new ConsoleFiles();
-    private final TlsTurns handshakes = new TlsTurns();
-    private final OpenConnections connections = new OpenConnections();
+    private final OpenConnections connections = OpenConnections.ofAdmin();
     private volatile HttpService api = AdminServer::notOpen;
     private volatile Supplier<Optional<String>> catchingUp = Optional::empty;
     private Channel acceptor; // set once, in start
@@ -125,29 +115,13 @@ public final class AdminServer implements AutoCloseable {
             throws IOException {
         AdminServer admin = new AdminServer(
                 runtime, metrics, login, notReady, failure, security.tls().isPresent());
-        ChannelFuture bound = new ServerBootstrap()
-                .group(admin.loop)
-                .channelFactory(runtime.serverSockets())
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(
-                        ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator(64, 2048, MAX_READ_BYTES))
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        HttpConnection.serve(
-                                channel, admin::handle, security, admin.handshakes, admin.connections, timeout);
-                    }
-                })
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        try {
+            admin.acceptor = new HttpPort(false, admin::handle, security, new TlsTurns(), timeout)
+                    .bind(runtime, address, admin.loop, loop -> admin.connections);
+        } catch (IOException e) {
             admin.close();
-            String host = address.getHostString() + ":" + address.getPort();
-            String reason =
-                    address.isUnresolved() ? "unknown host" : bound.cause().getMessage();
-            throw new IOException("cannot listen on " + host + " (admin.listener): " + reason, bound.cause());
+            throw e;
         }
-        admin.acceptor = bound.channel();
         return admin;
     }
 

@@ -2,11 +2,14 @@ package io.braid.broker.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -21,6 +24,7 @@ public final class EventStream {
 
     private final Channel channel;
     private volatile BooleanSupplier allowed = () -> true;
+    private volatile boolean ended;
 
     EventStream(Channel channel) {
         this.channel = channel;
@@ -38,25 +42,51 @@ public final class EventStream {
      */
     public CompletableFuture<Void> send(byte[] text) {
         CompletableFuture<Void> out = new CompletableFuture<>();
-        if (!allowed.getAsBoolean()) {
-            end();
-            return out;
-        }
-        Future<?> limit = channel.eventLoop().schedule(() -> channel.close(), MAX_SECONDS, TimeUnit.SECONDS);
-        channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(text)))
-                .addListener(sent -> {
-                    limit.cancel(false);
+        onLoop(() -> {
+            endIfDenied();
+            if (!ended) {
+                write(new DefaultHttpContent(Unpooled.wrappedBuffer(text))).addListener(sent -> {
                     if (sent.isSuccess()) {
                         out.complete(null);
                     } else {
                         channel.close();
                     }
                 });
+            }
+        });
         return out;
     }
 
+    /** Ends the stream if a condition of {@link #sendOnlyWhile} is false. */
+    private void endIfDenied() {
+        if (!allowed.getAsBoolean()) {
+            end();
+        }
+    }
+
+    private ChannelFuture write(HttpContent content) {
+        ChannelFuture write = channel.writeAndFlush(content);
+        if (!write.isDone()) {
+            Future<?> limit = channel.eventLoop().schedule(() -> channel.close(), MAX_SECONDS, TimeUnit.SECONDS);
+            write.addListener(sent -> limit.cancel(false));
+        }
+        return write;
+    }
+
+    private void onLoop(Runnable step) {
+        if (channel.eventLoop().inEventLoop()) {
+            step.run();
+            return;
+        }
+        try {
+            channel.eventLoop().execute(step);
+        } catch (RejectedExecutionException e) {
+            ended = true; // the listener is closed, and the connection with it
+        }
+    }
+
     public boolean closed() {
-        return !channel.isOpen();
+        return ended || !channel.isOpen();
     }
 
     /** Runs the action once when either side has ended the stream. */
@@ -66,6 +96,11 @@ public final class EventStream {
 
     /** Ends the stream. Browsers reconnect automatically. */
     public void end() {
-        channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
+        onLoop(() -> {
+            if (!ended) {
+                ended = true;
+                write(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
+            }
+        });
     }
 }

@@ -11,6 +11,11 @@ public interface Exchange {
     /** Marks the request as authenticated and within its user's limits, which exempts its connection from eviction. */
     void admit();
 
+    /** Returns the estimated heap of the connection and the request's headers. */
+    default int connectionBytes() {
+        return 0;
+    }
+
     /**
      * Reads the body; call it at most once. The node buffers nothing before this call, and discards a body that nobody requests.
      *

@@ -2,10 +2,8 @@ package io.braid.broker.http;
 
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.HandshakeTurn;
-import io.braid.protocol.network.ListenerSecurity;
-import io.braid.protocol.network.TlsTurns;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -28,8 +26,10 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayInputStream;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -42,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of one connection, one at a time. The service receives a request when its headers have arrived, and the connection reads no further
+ * Serves the requests of one HTTP/1 connection, one at a time, or the request of one HTTP/2 stream. The service receives a request when its headers have arrived, and the connection reads no further
  * until the service requests the body or responds. Receiving, responding and sending each have a timeout. Owned by the event loop of its connection.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a channel failure closes the channel
@@ -60,17 +60,22 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     // Repeated lines of this logger are rate-limited.
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    private final SocketChannel channel;
-    private final HttpService service;
-    private final ListenerSecurity security;
+    /** The estimated heap of a header field, apart from its text. */
+    private static final int FIELD_BYTES = 100;
+
+    /** The estimated heap of a TLS session. */
+    private static final int TLS_BYTES = 3 << 10;
+
+    private final Channel channel;
+    private final HttpPort port;
     private final OpenConnections connections;
     private final Duration timeout;
-    private final ReadGate gate = new ReadGate();
+    private final ReadGate gate; // null for HTTP/2, which has flow control
     /** Messages decoded from the rest of the current input slice after the {@link ReadGate} was paused. */
-    private final ArrayDeque<HttpObject> decoded = new ArrayDeque<>();
+    private final ArrayDeque<HttpObject> decoded = new ArrayDeque<>(2);
 
     /** Work that the service requested during {@link #advance}, which runs it without waiting for another turn of the loop. */
-    private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> steps = new ArrayDeque<>(2);
 
     private boolean advancing;
 
@@ -86,49 +91,55 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Set when the connection accepts no further request; all input is then discarded. */
     private boolean closing;
 
-    private HttpConnection(
-            SocketChannel channel,
-            HttpService service,
-            ListenerSecurity security,
-            OpenConnections connections,
-            Duration timeout) {
+    /** The estimated heap of the headers that are arriving, and of the largest so far, whose buffer the decoder keeps. */
+    private int headBytes;
+
+    private int maxHeadBytes;
+    private Request.Peer peer; // null until the first request
+
+    HttpConnection(Channel channel, HttpPort port, OpenConnections connections) {
         this.channel = channel;
-        this.service = service;
-        this.security = security;
+        this.port = port;
         this.connections = connections;
-        this.timeout = timeout;
+        this.timeout = port.timeout();
+        this.gate = channel instanceof SocketChannel
+                ? new ReadGate(bytes -> countHead(current == null ? 2 * bytes : 0))
+                : null;
     }
 
-    /**
-     * Serves a new connection.
-     *
-     * @param handshakes the queue in which the connection's TLS handshake waits, if it uses TLS
-     * @param timeout the time allowed for the headers of the next request to arrive, and again for its body
-     */
-    static void serve(
-            SocketChannel channel,
-            HttpService service,
-            ListenerSecurity security,
-            TlsTurns handshakes,
-            OpenConnections connections,
-            Duration timeout) {
-        HttpConnection connection = new HttpConnection(channel, service, security, connections, timeout);
+    /** Serves a new connection. */
+    static void serve(SocketChannel channel, HttpPort port, OpenConnections connections) {
+        HttpConnection connection = new HttpConnection(channel, port, connections);
         ChannelPipeline pipeline = channel.pipeline();
         BiConsumer<ChannelHandlerContext, String> rejection =
                 (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
-        security.tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), handshakes, rejection)));
-        pipeline.addLast(
-                new WrongProtocolDetector(rejection),
-                connection.gate,
-                new HttpResponseEncoder(),
-                new HttpRequestDecoder(DECODING),
-                connection);
+        port.security().tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), port, rejection)));
+        pipeline.addLast(new WrongProtocolDetector(rejection));
+        if (port.forStreams()) {
+            pipeline.addLast(new Http2Switch(port, connections));
+        }
+        pipeline.addLast(connection.gate, new HttpResponseEncoder(), new HttpRequestDecoder(DECODING), connection);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         closeAfter(timeout);
         connections.add(channel);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    private void countHead(int bytes) {
+        headBytes += closing ? 0 : bytes;
+        if (headBytes > maxHeadBytes) {
+            connections.grow(channel, headBytes - maxHeadBytes);
+            maxHeadBytes = headBytes;
+        }
     }
 
     /** Suspends the timeout while the TLS handshake is queued, because the client does not cause that delay. */
@@ -138,6 +149,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             deadline.cancel(false);
         } else if (event == HandshakeTurn.STARTED) {
             closeAfter(timeout);
+            connections.grow(channel, TLS_BYTES);
         }
         super.userEventTriggered(context, event);
     }
@@ -188,6 +200,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         decoded.add(object);
+        if (object instanceof HttpRequest && object instanceof LastHttpContent) { // HTTP/2, without a body
+            decoded.add(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
         advance();
     }
 
@@ -210,10 +225,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         } finally {
             advancing = false;
         }
-        if (wantsInput()) {
+        if (gate == null) {
+            channel.config().setAutoRead(wantsInput() || current.watched);
+        } else if (wantsInput()) {
             gate.resume();
         } else {
-            gate.pause(current.watched);
+            // Watching also saves two system calls per request.
+            gate.pause(current.watched || port.forStreams());
         }
     }
 
@@ -264,25 +282,35 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void start(HttpRequest head) throws SSLException {
-        current = new Current(head, new Request(head.method().name(), head.uri(), head.headers(), peer()));
+        if (gate == null) {
+            countHead(head.uri().length());
+            head.headers()
+                    .iteratorCharSequence()
+                    .forEachRemaining(field ->
+                            countHead(field.getKey().length() + field.getValue().length()));
+        }
+        countHead(FIELD_BYTES * head.headers().size());
+        headBytes = 0;
+        peer = peer == null ? peer() : peer;
+        current = new Current(head, new Request(head.method().name(), head.uri(), head.headers(), peer));
         if (head.protocolVersion().majorVersion() != 1) {
             reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
         } else if (current.acceptsBody(HttpUtil.getContentLength(head, 0L))) {
             if (current.forApi) {
                 closeAfter(API_TIMEOUT);
             }
-            service.handle(current);
+            port.service().handle(current);
         }
     }
 
     private Request.Peer peer() throws SSLException {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        SslHandler tls = (gate == null ? channel.parent() : channel).pipeline().get(SslHandler.class);
         return new Request.Peer(
-                channel.remoteAddress(),
+                (InetSocketAddress) channel.remoteAddress(),
                 tls != null,
                 tls == null
                         ? Principal.ANONYMOUS
-                        : security.names().of(tls.engine().getSession()),
+                        : port.security().names().of(tls.engine().getSession()),
                 channel.eventLoop());
     }
 
@@ -321,7 +349,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (closing) {
             return;
         }
-        LOG.info("connection closed reason=\"{}\" listener=admin remote={}", reason, channel.remoteAddress());
+        LOG.info("connection closed reason=\"{}\" listener={} remote={}", reason, port.name(), channel.remoteAddress());
         boolean responded = current != null && current.responded;
         Response response = current != null && current.forApi
                 ? Response.error(current.request, status, "REFUSED", reason)
@@ -329,23 +357,41 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (current != null) {
             current.responded = true;
         }
+        Map<String, String> common = current == null ? Map.of() : current.commonHeaders();
         boolean withBody = current == null || current.wantsBody();
         discardInput();
         current = null;
         closeAfter(timeout);
         connections.onIdle(channel);
-        gate.write(responded ? Unpooled.EMPTY_BUFFER : response.encode(channel.alloc(), false, withBody))
+        if (responded && gate == null) {
+            channel.close();
+            return;
+        }
+        (responded ? gate.write(Unpooled.EMPTY_BUFFER) : write(response, common, false, withBody))
                 .addListener(sent -> finishOutput());
+    }
+
+    /** @throws IllegalArgumentException if HTTP cannot carry a header's value */
+    private ChannelFuture write(Response response, Map<String, String> common, boolean keepAlive, boolean withBody) {
+        return gate == null
+                ? channel.writeAndFlush(response.toMessage(common, withBody))
+                : gate.write(response.encode(channel.alloc(), common, keepAlive, withBody));
     }
 
     /** Closes only the output. A full close with unread input causes a reset, which can lose the response. */
     private void finishOutput() {
-        channel.shutdownOutput();
+        if (channel instanceof SocketChannel socket) {
+            socket.shutdownOutput();
+        }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("event=admin_connection_failed", cause);
+        // The message can quote a URL, and so a token.
+        LOG.debug(
+                "event=admin_connection_failed listener={} cause={}",
+                port.name(),
+                port.forStreams() ? cause.getClass().getName() : cause.toString());
         context.close();
     }
 
@@ -354,6 +400,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         private final HttpRequest head;
         private final Request request;
         private final boolean forApi;
+        private final int connectionBytes = connections.bytesOf(channel);
         private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
         private RequestBody body; // non-null while the service waits for the body
         private long receivedBytes;
@@ -374,6 +421,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         @Override
         public Request request() {
             return request;
+        }
+
+        @Override
+        public int connectionBytes() {
+            return connectionBytes;
+        }
+
+        Map<String, String> commonHeaders() {
+            return port.service().commonHeaders(request);
         }
 
         @Override
@@ -475,16 +531,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         private void send(Response reply, Runnable done) {
             // After a final response, a client that waited for 100 Continue may or may not send its body.
             boolean keepAlive = HttpUtil.isKeepAlive(head) && !awaitsContinue;
-            ByteBuf response;
+            ChannelFuture write;
             try {
-                response = reply.encode(channel.alloc(), keepAlive, wantsBody());
+                write = write(reply, commonHeaders(), keepAlive, wantsBody());
             } catch (IllegalArgumentException e) { // a header value that HTTP cannot carry
                 done.run();
                 fail(e);
                 return;
             }
             responded = true;
-            ChannelFuture write = gate.write(response);
             if (!admitted && !write.isDone()) {
                 connections.onPublicResponse(channel, reply.bodyBytes());
             }
@@ -524,8 +579,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             discardInput();
             deadline.cancel(false);
             done.run();
-            channel.write(response.streamHead(head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
+            channel.write(
+                    response.streamHead(commonHeaders(), head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
             source.accept(new EventStream(channel));
+            channel.flush();
         }
     }
 }

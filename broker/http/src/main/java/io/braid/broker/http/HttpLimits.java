@@ -60,6 +60,12 @@ public final class HttpLimits {
 
     public static final int MAX_RECEIVE_PARTITIONS = 1000;
 
+    /** The limit for concurrent requests on one HTTP/2 connection. */
+    public static final int MAX_HTTP2_STREAMS = 1000;
+
+    /** The share of the stream listener's request memory that one holder of tokens may use. */
+    public static final int HOLDER_PERCENT = 5;
+
     /** The share of each global limit that one authenticated user may hold. */
     public static final int USER_PERCENT = 50;
 

@@ -5,6 +5,7 @@ import io.braid.protocol.network.DescriptorBudget.Priority;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,11 +14,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits the number of connections and the memory of unsent public responses, which need no authentication. At a limit,
  * it closes old connections instead of rejecting new ones, so that idle clients cannot lock out probes, scrapers or
- * users. Owned by the listener's only event loop.
+ * users. An HTTP/2 stream counts as a connection, and protects its socket while it is protected itself. Owned by one event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure to close is harmless
 final class OpenConnections {
@@ -30,31 +32,104 @@ final class OpenConnections {
     /** The number of idle connections allowed at any descriptor limit, for probes, scrapers and a browser. */
     private static final int MIN_EVICTABLE = 16;
 
-    private final Map<Channel, InetAddress> open = new HashMap<>();
+    /** The estimated heap of a connection that has received nothing. */
+    private static final int CONNECTION_BYTES = 3 << 10;
+
+    private final int maxConnections;
+    private final int descriptorShare;
+    private final long maxIdleBytes;
+    private final AtomicInteger sockets = new AtomicInteger();
+    private final Map<Channel, Usage> open = new HashMap<>();
     /** Connections without an admitted request or stream, least recently used first. */
     private final Map<InetAddress, Set<Channel>> evictable = new HashMap<>();
     /** Sizes of unsent public responses, oldest first. */
     private final Map<Channel, Integer> unsent = new LinkedHashMap<>();
 
     private long unsentBytes;
+    private long idleBytes;
+    private int idleCount;
     private volatile DescriptorBudget descriptors = new DescriptorBudget();
 
-    /** Adds a connection. At the limit, evicts the oldest connection of the address with the most evictable ones. */
-    void add(SocketChannel channel) {
-        open.put(channel, channel.remoteAddress().getAddress());
-        onIdle(channel);
-        channel.closeFuture().addListener(closed -> remove(channel));
-        if (open.size() > HttpLimits.MAX_CONNECTIONS || isShortOfDescriptors()) {
-            evict(Collections.max(evictable.values(), Comparator.comparingInt(Set::size))
-                    .iterator()
-                    .next());
+    private static final class Usage {
+        final InetAddress address;
+        int bytes = CONNECTION_BYTES;
+        /** The number of admitted requests. */
+        int requests;
+
+        Usage(InetAddress address) {
+            this.address = address;
         }
+    }
+
+    private OpenConnections(int maxConnections, int descriptorShare, long maxIdleBytes) {
+        this.maxConnections = maxConnections;
+        this.descriptorShare = descriptorShare;
+        this.maxIdleBytes = maxIdleBytes;
+    }
+
+    static OpenConnections ofAdmin() {
+        return new OpenConnections(HttpLimits.MAX_CONNECTIONS, DESCRIPTOR_SHARE, Long.MAX_VALUE);
+    }
+
+    /** Limits only the memory of evictable connections, because an admitted request pays for its connection. */
+    static OpenConnections ofStreams(long maxIdleBytes, DescriptorBudget descriptors) {
+        OpenConnections connections = new OpenConnections(Integer.MAX_VALUE, 1, maxIdleBytes);
+        connections.useDescriptors(descriptors);
+        return connections;
+    }
+
+    /** Adds a connection, and evicts another at a limit. */
+    void add(Channel channel) {
+        Usage usage = new Usage(((InetSocketAddress) channel.remoteAddress()).getAddress());
+        boolean socket = channel instanceof SocketChannel;
+        open.put(channel, usage);
+        sockets.addAndGet(socket ? 1 : 0);
+        list(channel, usage);
+        channel.closeFuture().addListener(closed -> remove(channel));
+        if (socket && (open.size() > maxConnections || isShortOfDescriptors())) {
+            evictOldest();
+        }
+        trim();
+    }
+
+    /** Returns the number of TCP connections. Callable from any thread. */
+    int sockets() {
+        return sockets.get();
+    }
+
+    /** Adds memory that a connection keeps until it closes. */
+    void grow(Channel channel, int bytes) {
+        Usage usage = open.get(channel);
+        if (usage != null) {
+            usage.bytes += bytes;
+            idleBytes += usage.requests == 0 ? bytes : 0;
+            trim();
+        }
+    }
+
+    /** Returns the estimated heap of a connection. The first admitted HTTP/2 stream also pays for its socket. */
+    int bytesOf(Channel channel) {
+        Usage usage = open.get(channel);
+        return usage == null || usage.requests > 0 ? 0 : usage.bytes + bytesOf(channel.parent());
+    }
+
+    private void trim() {
+        while (idleBytes > maxIdleBytes) {
+            evictOldest();
+        }
+    }
+
+    /** Evicts the oldest connection of the address with the most evictable ones. */
+    private void evictOldest() {
+        evict(Collections.max(evictable.values(), Comparator.comparingInt(Set::size))
+                .iterator()
+                .next());
     }
 
     /** Keeps idle HTTP connections from taking the descriptors of clients and other nodes. */
     private boolean isShortOfDescriptors() {
-        return (open.size() > descriptors.limit() / DESCRIPTOR_SHARE || !descriptors.hasRoom(Priority.CLIENT))
-                && evictable.values().stream().mapToInt(Set::size).sum() > MIN_EVICTABLE;
+        return (sockets() > descriptors.limit() / descriptorShare || !descriptors.hasRoom(Priority.CLIENT))
+                && idleCount > MIN_EVICTABLE;
     }
 
     void useDescriptors(DescriptorBudget budget) {
@@ -63,10 +138,27 @@ final class OpenConnections {
 
     /** Exempts a connection from eviction until {@link #onIdle}. */
     void protect(Channel channel) {
-        evictable.computeIfPresent(open.get(channel), (address, channels) -> {
-            channels.remove(channel);
-            return channels.isEmpty() ? null : channels;
-        });
+        Usage usage = open.get(channel);
+        if (usage != null && usage.requests++ == 0) {
+            unlist(channel, usage);
+            protect(channel.parent());
+        }
+    }
+
+    private void list(Channel channel, Usage usage) {
+        evictable.computeIfAbsent(usage.address, key -> new LinkedHashSet<>()).add(channel);
+        idleBytes += usage.bytes;
+        idleCount++;
+    }
+
+    private void unlist(Channel channel, Usage usage) {
+        Set<Channel> channels = evictable.get(usage.address);
+        channels.remove(channel);
+        if (channels.isEmpty()) {
+            evictable.remove(usage.address);
+        }
+        idleBytes -= usage.bytes;
+        idleCount--;
     }
 
     /** Tracks an unsent public response. Over the limit, closes the connections with the oldest unsent responses. */
@@ -83,10 +175,10 @@ final class OpenConnections {
 
     /** Records that a connection has no request in flight. */
     void onIdle(Channel channel) {
-        forget(channel);
-        InetAddress address = open.get(channel);
-        if (address != null) {
-            evictable.computeIfAbsent(address, key -> new LinkedHashSet<>()).add(channel);
+        Usage usage = open.get(channel);
+        if (usage != null) {
+            forget(channel, usage);
+            list(channel, usage);
         }
     }
 
@@ -104,12 +196,21 @@ final class OpenConnections {
     }
 
     private void remove(Channel channel) {
-        forget(channel);
-        open.remove(channel);
+        Usage usage = open.remove(channel);
+        if (usage != null) {
+            forget(channel, usage);
+            sockets.addAndGet(channel instanceof SocketChannel ? -1 : 0);
+        }
     }
 
-    private void forget(Channel channel) {
-        protect(channel);
+    private void forget(Channel channel, Usage usage) {
+        Usage socket = open.get(channel.parent());
+        if (usage.requests == 0) {
+            unlist(channel, usage);
+        } else if (socket != null && --socket.requests == 0) {
+            list(channel.parent(), socket);
+        }
+        usage.requests = 0;
         Integer bytes = unsent.remove(channel);
         unsentBytes -= bytes == null ? 0 : bytes;
     }

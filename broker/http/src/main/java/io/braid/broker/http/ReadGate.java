@@ -5,6 +5,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
+import java.util.function.IntConsumer;
 
 /**
  * Withholds input from the HTTP decoder while a request is in flight. Decoded requests need many times the memory of
@@ -14,11 +15,17 @@ import java.util.ArrayDeque;
 final class ReadGate extends ChannelDuplexHandler {
     private static final int SLICE_BYTES = 1 << 10;
 
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(2);
+    private final IntConsumer onSlice;
     private ChannelHandlerContext context;
     private boolean paused;
     private boolean watching;
     private boolean draining;
+
+    /** @param onSlice receives the size of each slice before the decoder does */
+    ReadGate(IntConsumer onSlice) {
+        this.onSlice = onSlice;
+    }
 
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
@@ -67,8 +74,10 @@ final class ReadGate extends ChannelDuplexHandler {
         try {
             while (!paused && !waiting.isEmpty()) {
                 ByteBuf first = waiting.element();
-                context.fireChannelRead(
-                        first.readableBytes() > SLICE_BYTES ? first.readRetainedSlice(SLICE_BYTES) : waiting.remove());
+                ByteBuf slice =
+                        first.readableBytes() > SLICE_BYTES ? first.readRetainedSlice(SLICE_BYTES) : waiting.remove();
+                onSlice.accept(slice.readableBytes());
+                context.fireChannelRead(slice);
             }
         } finally {
             draining = false;

@@ -63,6 +63,11 @@ public final class Request {
         return query;
     }
 
+    /** Returns a copy with another raw query string. */
+    public Request withQuery(String other) {
+        return new Request(method, path + "?" + other, headers, peer);
+    }
+
     public Optional<String> header(CharSequence name) {
         return Optional.ofNullable(headers.get(name));
     }

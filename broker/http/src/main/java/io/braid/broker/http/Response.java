@@ -7,6 +7,7 @@ import io.braid.protocol.json.Json;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValidationUtil;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 
@@ -72,6 +74,11 @@ public final class Response {
     /** Creates a response with a body. The array is not copied. */
     public static Response of(HttpResponseStatus status, String type, byte[] body) {
         return new Response(status, Map.of("content-type", type), body);
+    }
+
+    /** Creates a response with headers, whose names must be in lower case. Neither the map nor the array is copied. */
+    public static Response of(HttpResponseStatus status, Map<String, String> headers, byte[] body) {
+        return new Response(status, headers, body);
     }
 
     /** Builds a JSON response, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
@@ -136,6 +143,11 @@ public final class Response {
         return events;
     }
 
+    /** Returns a copy with another event source. */
+    public Response withEvents(Consumer<EventStream> source) {
+        return new Response(status, headers, body, Optional.of(source));
+    }
+
     /** Creates a response without a body. */
     public static Response empty(HttpResponseStatus status) {
         return new Response(status, Map.of(), EMPTY_BODY);
@@ -166,12 +178,36 @@ public final class Response {
     }
 
     /** Returns the status line and headers that precede the events. */
-    HttpResponse streamHead(boolean chunked) {
+    HttpResponse streamHead(Map<String, String> common, boolean chunked) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        headers.forEach((name, value) -> response.headers().set(name, value));
+        forEachHeader(common, response.headers()::set);
         response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         HttpUtil.setTransferEncodingChunked(response, chunked);
         return response;
+    }
+
+    /** Returns the whole response for the HTTP/2 codec. */
+    HttpResponse toMessage(Map<String, String> common, boolean withBody) {
+        HttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(withBody ? body : EMPTY_BODY));
+        forEachHeader(common, response.headers()::set);
+        if (hasLength()) {
+            HttpUtil.setContentLength(response, body.length);
+        }
+        return response;
+    }
+
+    private boolean hasLength() {
+        return body.length > 0 || !MAY_BE_EMPTY.contains(status);
+    }
+
+    private void forEachHeader(Map<String, String> common, BiConsumer<String, String> action) {
+        headers.forEach(action);
+        common.forEach((name, value) -> {
+            if (!headers.containsKey(name)) {
+                action.accept(name, value);
+            }
+        });
     }
 
     /**
@@ -180,19 +216,19 @@ public final class Response {
      * @param withBody false for a HEAD request
      * @throws IllegalArgumentException if HTTP cannot carry a header's value
      */
-    ByteBuf encode(ByteBufAllocator buffers, boolean keepAlive, boolean withBody) {
-        StringBuilder text = new StringBuilder(256)
+    ByteBuf encode(ByteBufAllocator buffers, Map<String, String> common, boolean keepAlive, boolean withBody) {
+        StringBuilder text = new StringBuilder(512)
                 .append("HTTP/1.1 ")
                 .append(status.code())
                 .append(' ')
                 .append(status.reasonPhrase());
-        for (Map.Entry<String, String> header : headers.entrySet()) {
-            if (HttpHeaderValidationUtil.validateValidHeaderValue(header.getValue()) >= 0) {
-                throw new IllegalArgumentException("header " + header.getKey() + " has a prohibited character");
+        forEachHeader(common, (name, value) -> {
+            if (HttpHeaderValidationUtil.validateValidHeaderValue(value) >= 0) {
+                throw new IllegalArgumentException("header " + name + " has a prohibited character");
             }
-            text.append("\r\n").append(header.getKey()).append(": ").append(header.getValue());
-        }
-        if (body.length > 0 || !MAY_BE_EMPTY.contains(status)) {
+            text.append("\r\n").append(name).append(": ").append(value);
+        });
+        if (hasLength()) {
             text.append("\r\ncontent-length: ").append(body.length);
         }
         text.append(keepAlive ? "\r\nconnection: keep-alive\r\n\r\n" : "\r\nconnection: close\r\n\r\n");

@@ -546,6 +546,32 @@ enum Metric {
             Kind.GAUGE,
             "bytes",
             "The memory held by gateway requests that wait for a new leader, limited by gateway.hold.max.bytes."),
+    EVENT_STREAMS(
+            "braid.http.event.streams",
+            Kind.GAUGE,
+            "streams",
+            "The number of open event streams on all HTTP listeners."),
+    STREAM_CONNECTIONS(
+            "braid.stream.connections",
+            Kind.GAUGE,
+            "connections",
+            "The number of open connections to stream.listener."),
+    STREAM_MEMORY_USED(
+            "braid.stream.memory.used.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The memory of the requests and open streams of stream.listener."),
+    STREAM_MEMORY_LIMIT(
+            "braid.stream.memory.limit.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The memory limit from stream.memory.percent, or 0 if stream.listener is off."),
+    STREAM_RESPONSES(
+            "braid.stream.responses",
+            Kind.COUNTER,
+            "responses",
+            "The number of responses to well-formed requests on stream.listener.",
+            "status"),
 
     GROUPS(
             "braid.groups",

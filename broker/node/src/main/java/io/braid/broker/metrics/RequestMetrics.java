@@ -25,9 +25,11 @@ public final class RequestMetrics implements NetworkListener {
     private final Counter schemaRejections;
     private final AtomicReferenceArray<ApiMeters> byKey = new AtomicReferenceArray<>(KEYS);
     private final Map<String, ListenerMeters> byListener = new ConcurrentHashMap<>();
+    private final Map<Integer, Counter> streamResponses = new ConcurrentHashMap<>();
 
     RequestMetrics(Meters meters) {
         this.meters = meters;
+        streamResponses.put(200, meters.counter(Metric.STREAM_RESPONSES, "200"));
         schemaRejections = meters.counter(Metric.SCHEMA_REJECTIONS);
     }
 
@@ -41,6 +43,16 @@ public final class RequestMetrics implements NetworkListener {
     @Override
     public void connectionClosed(ConnectionState connection) {
         listener(connection.listener()).open.decrement();
+    }
+
+    /** Counts a response of the stream listener by its HTTP status. */
+    public void onStreamResponse(int status) {
+        Counter counter = streamResponses.get(status);
+        if (counter == null) {
+            counter = streamResponses.computeIfAbsent(
+                    status, code -> meters.counter(Metric.STREAM_RESPONSES, code.toString()));
+        }
+        counter.increment();
     }
 
     @Override

@@ -96,6 +96,11 @@ public final class TestNode implements AutoCloseable {
         return node.readyLine(0).replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
+    /** Returns the address of {@code stream.listener}. */
+    public String streamAddress() {
+        return "127.0.0.1:" + port("stream");
+    }
+
     public BraidNode node() {
         return node;
     }

@@ -32,10 +32,14 @@ public final class DeletedTokenOwners {
                 owners.add(token.owner());
             }
         });
-        config.get(NodeKeys.LISTENERS).stream()
-                .map(listener -> ListenerConfig.of(config, listener))
-                .forEach(listener -> owners.removeIf(owner -> mayAuthenticate(listener, owner)));
+        owners.removeIf(owner -> mayHaveOtherLogin(config, owner));
         return owners;
+    }
+
+    /** Returns whether a listener may authenticate a user that has no credentials in the metadata. */
+    public static boolean mayHaveOtherLogin(ConfigValues config, String user) {
+        return config.get(NodeKeys.LISTENERS).stream()
+                .anyMatch(listener -> mayAuthenticate(ListenerConfig.of(config, listener), user));
     }
 
     private static boolean mayAuthenticate(ListenerConfig listener, String user) {

@@ -44,6 +44,13 @@ public final class ListenerTls {
     private static final OpenSslCertificateCompressionConfig NOT_COMPRESSED =
             OpenSslCertificateCompressionConfig.newBuilder().build();
 
+    private static final ApplicationProtocolConfig HTTP = new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            "h2",
+            "http/1.1");
+
     private ListenerTls() {}
 
     /**
@@ -94,9 +101,10 @@ public final class ListenerTls {
         TlsProfile profile = TlsProfile.of(config, keys);
         KeyManagerFactory managers = keyManagers(config, keys);
         TrustManagerFactory trust = authorities.isPresent() ? trustManagers(config, authorities.get()) : null;
+        ApplicationProtocolConfig alpn = config.isForStreams() ? HTTP : ApplicationProtocolConfig.DISABLED;
         try {
             SslContext context = profile.jdk().isPresent()
-                    ? jdkContext(profile, managers, trust, clientAuth(config))
+                    ? jdkContext(profile, managers, trust, clientAuth(config), alpn)
                     : SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(managers))
                             .sslProvider(SslProvider.OPENSSL)
                             .option(OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS, NOT_COMPRESSED)
@@ -104,6 +112,7 @@ public final class ListenerTls {
                             .protocols(profile.protocols())
                             .ciphers(profile.suites())
                             .trustManager(trust)
+                            .applicationProtocolConfig(alpn)
                             .build();
             LOG.info(
                     "event=listener_secured listener={} provider={}",
@@ -123,7 +132,11 @@ public final class ListenerTls {
      * @param trust null for the JVM's trust store
      */
     private static SslContext jdkContext(
-            TlsProfile profile, KeyManagerFactory keys, TrustManagerFactory trust, ClientAuth clientAuth)
+            TlsProfile profile,
+            KeyManagerFactory keys,
+            TrustManagerFactory trust,
+            ClientAuth clientAuth,
+            ApplicationProtocolConfig alpn)
             throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS", profile.jdk().orElseThrow());
         context.init(keys.getKeyManagers(), trust == null ? null : trust.getTrustManagers(), null);
@@ -132,7 +145,7 @@ public final class ListenerTls {
                 /* isClient= */ false,
                 profile.suites(),
                 IdentityCipherSuiteFilter.INSTANCE,
-                ApplicationProtocolConfig.DISABLED,
+                alpn,
                 clientAuth,
                 profile.protocols().toArray(String[]::new),
                 /* startTls= */ false);

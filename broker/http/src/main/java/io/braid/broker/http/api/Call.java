@@ -6,6 +6,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.config.Quantities;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Request;
+import io.braid.protocol.Principal;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
@@ -59,6 +60,11 @@ public record Call(
 
     public Caller caller() {
         return client.caller();
+    }
+
+    /** Returns the party that waits for a fair turn: the holder of a token, or else the user. */
+    public Principal holder() {
+        return memory.holder();
     }
 
     public Preconditions preconditions() {

@@ -31,18 +31,34 @@ final class CrossSiteCheck {
 
     /** Rejects a request with an unknown host, a foreign origin or a body that is not JSON. */
     void check(Request request) {
+        checkHost(request);
+        if (isCrossOrigin(request)) {
+            throw forbidden("cross-origin request from "
+                    + request.header(HttpHeaderNames.ORIGIN).orElse("") + " to "
+                    + request.header(HttpHeaderNames.HOST).orElse("")
+                    + " is not allowed; if the origin is a reverse proxy, add its name to http.host.names and"
+                    + " configure it to send Host or X-Forwarded-Host with the port");
+        }
+        checkMediaType(request);
+    }
+
+    void checkHost(Request request) {
         String host = request.header(HttpHeaderNames.HOST).orElse("");
         if (!host.isEmpty() && !isOurs(nameOf(host))) {
             throw forbidden("unknown Host " + host + ": this node accepts " + String.join(", ", known())
                     + " and IP addresses; if the name belongs to this node, add it to http.host.names");
         }
+    }
+
+    boolean isCrossOrigin(Request request) {
         String origin = request.header(HttpHeaderNames.ORIGIN).orElse("");
-        if (!origin.isEmpty() && !isOriginOf(origin, host) && !isProxy(origin, request)) {
-            throw forbidden("cross-origin request from " + origin + " to " + host
-                    + " is not allowed; if the origin is a reverse proxy, add its name to http.host.names and"
-                    + " configure it to send Host or X-Forwarded-Host with the port");
-        }
-        if (WITH_BODY.contains(request.method())) {
+        return !origin.isEmpty()
+                && !isOriginOf(origin, request.header(HttpHeaderNames.HOST).orElse(""))
+                && !isProxy(origin, request);
+    }
+
+    static void checkMediaType(Request request) {
+        if (WITH_BODY.contains(request.method()) && !Route.isDurableStream(request.path())) {
             String type = request.header(HttpHeaderNames.CONTENT_TYPE).orElse("");
             int end = type.indexOf(';');
             String media = (end < 0 ? type : type.substring(0, end)).trim().toLowerCase(Locale.ROOT);
@@ -63,7 +79,7 @@ final class CrossSiteCheck {
     /**
      * Returns whether the origin is a reverse proxy that replaced {@code Host}. A page cannot set
      * {@code Sec-Fetch-Site}, and it can send {@code X-Forwarded-Host} to another origin only after a CORS preflight,
-     * which the node never approves. The origin's host name must be known, to prevent DNS rebinding.
+     * which the node approves only for allowed origins. The origin's host name must be known, to prevent DNS rebinding.
      */
     private boolean isProxy(String origin, Request request) {
         boolean sameOrigin = request.header("sec-fetch-site").orElse("").equals("same-origin")
@@ -73,7 +89,7 @@ final class CrossSiteCheck {
         return sameOrigin && isOurs(nameOf(origin.substring(origin.lastIndexOf('/') + 1)));
     }
 
-    private static HttpError forbidden(String message) {
+    static HttpError forbidden(String message) {
         return new HttpError(HttpResponseStatus.FORBIDDEN, "OTHER_SITE", message);
     }
 

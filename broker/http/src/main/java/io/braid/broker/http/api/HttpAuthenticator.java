@@ -41,6 +41,15 @@ public final class HttpAuthenticator {
     }
 
     CompletableFuture<Identity> authenticate(Request request) {
+        return authenticate(request, "ADMIN");
+    }
+
+    /** Returns whether clients must authenticate. */
+    boolean isSecured() {
+        return secured;
+    }
+
+    CompletableFuture<Identity> authenticate(Request request, String listener) {
         InetAddress from = request.peer().address().getAddress();
         if (!secured) {
             return remotelyReachable || from.isLoopbackAddress()
@@ -59,8 +68,8 @@ public final class HttpAuthenticator {
                     unauthenticated("authentication required; send a user name and password"));
         }
         if (!request.peer().encrypted() && !from.isLoopbackAddress()) {
-            return CompletableFuture.failedFuture(
-                    forbidden("passwords are accepted only over TLS; set listener.security.protocol.map=ADMIN:SSL"));
+            return CompletableFuture.failedFuture(forbidden(
+                    "passwords are accepted only over TLS; set listener.security.protocol.map=" + listener + ":SSL"));
         }
         String[] pair = decoded(given.get()).split(":", 2);
         if (pair.length < 2) {
@@ -85,7 +94,7 @@ public final class HttpAuthenticator {
         }
     }
 
-    private static HttpError unauthenticated(String message) {
+    static HttpError unauthenticated(String message) {
         return HttpError.of(Errors.SASL_AUTHENTICATION_FAILED, message)
                 .with("www-authenticate", "Basic realm=\"Braid\", charset=\"UTF-8\"");
     }

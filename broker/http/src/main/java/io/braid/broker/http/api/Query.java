@@ -39,6 +39,10 @@ public final class Query {
         return new Query(values);
     }
 
+    Set<String> names() {
+        return values.keySet();
+    }
+
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name));
     }

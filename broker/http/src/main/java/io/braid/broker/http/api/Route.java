@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * An endpoint of the REST API. Immutable.
  *
- * @param template a path in which {@code {name}} matches any single segment
+ * @param template a path in which {@code {name}} matches any single segment, and a final {@code {name*}} the rest of the path, which is not decoded
  * @param parameters the valid query parameters
  * @param onLoop selects the requests whose handler starts on the listener's event loop, which saves two thread switches. Such a handler must move
  *     any work that is not small and bounded to the executor of its {@link Client}
@@ -31,6 +31,11 @@ public record Route(String method, String template, Set<String> parameters, Hand
 
     public Route(String method, String template, Set<String> parameters, Handler handler) {
         this(method, template, parameters, handler, query -> false);
+    }
+
+    /** Returns whether a path belongs to the Durable Streams protocol, which has its own rules for bodies, queries and preconditions. */
+    static boolean isDurableStream(String path) {
+        return path.startsWith("/v1/stream/");
     }
 
     public static Route get(String template, Handler handler, String... parameters) {

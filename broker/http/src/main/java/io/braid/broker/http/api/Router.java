@@ -2,6 +2,7 @@ package io.braid.broker.http.api;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,26 @@ public final class Router {
     /** The routes by their number of path segments. */
     private final Map<Integer, List<Template>> templates;
 
+    /** The routes that match any number of further segments. */
+    private final List<Template> openEnded;
+
+    private final String advice;
+
     public Router(List<Route> routes) {
-        this.templates = routes.stream().map(Template::new).collect(Collectors.groupingBy(one -> one.segments.length));
+        this(routes, "see /v1/openapi.json for all paths");
+    }
+
+    /** Creates a router whose error for an unknown path ends with the given advice. */
+    public Router(List<Route> routes, String advice) {
+        // A HEAD route takes precedence over the GET route of its path.
+        List<Template> all = routes.stream()
+                .sorted(Comparator.comparing(route -> !route.method().equals("HEAD")))
+                .map(Template::new)
+                .toList();
+        this.templates =
+                all.stream().filter(one -> one.rest == null).collect(Collectors.groupingBy(one -> one.segments.length));
+        this.openEnded = all.stream().filter(one -> one.rest != null).toList();
+        this.advice = advice;
     }
 
     /** A matched route, with the decoded values of its path variables. */
@@ -22,12 +41,20 @@ public final class Router {
 
     /** Returns the matching route, or throws a 404 or 405 error. */
     Match find(String method, String path) {
-        String[] segments = path.split("/", -1);
         TreeSet<String> methods = new TreeSet<>();
-        String wanted = method.equals("HEAD") ? "GET" : method;
+
+        for (Template template : openEnded) {
+            if (path.startsWith(template.start)) {
+                if (template.serves(method)) {
+                    return new Match(template.route, Map.of(template.rest, path.substring(template.start.length())));
+                }
+                methods.add(template.route.method());
+            }
+        }
+        String[] segments = path.split("/", -1);
         for (Template template : templates.getOrDefault(segments.length, List.of())) {
             if (template.matches(segments)) {
-                if (template.route.method().equals(wanted)) {
+                if (template.serves(method)) {
                     return new Match(template.route, template.variables(segments));
                 }
                 methods.add(template.route.method());
@@ -40,7 +67,7 @@ public final class Router {
                     "unknown path " + path
                             + (path.contains("/keys/")
                                     ? "; write a / in a key as %2F, and post an empty key to /v1/topics/TOPIC/history or /v1/topics/TOPIC/keys"
-                                    : "; see /v1/openapi.json for all paths"));
+                                    : "; " + advice));
         }
         throw new HttpError(
                         HttpResponseStatus.METHOD_NOT_ALLOWED,
@@ -56,12 +83,25 @@ public final class Router {
         /** The name of each segment's variable, or null for a literal segment. */
         private final String[] names;
 
+        /** The variable for the rest of the path, and the text before it; null without such a variable. */
+        final String rest;
+
+        final String start;
+
         Template(Route route) {
+            String text = route.template();
+            this.start = text.endsWith("*}") ? text.substring(0, text.indexOf('{')) : null;
+            this.rest = start == null ? null : text.substring(start.length() + 1, text.length() - 2);
             this.route = route;
             this.segments = route.template().split("/", -1);
             this.names = Arrays.stream(segments)
                     .map(segment -> segment.startsWith("{") ? segment.substring(1, segment.length() - 1) : null)
                     .toArray(String[]::new);
+        }
+
+        boolean serves(String method) {
+            return route.method().equals(method)
+                    || (method.equals("HEAD") && route.method().equals("GET"));
         }
 
         boolean matches(String[] given) {

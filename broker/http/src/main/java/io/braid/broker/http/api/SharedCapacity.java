@@ -13,9 +13,12 @@ import org.apache.kafka.common.protocol.Errors;
  * A limited resource that users share: request slots, streams or memory. One user may hold
  * {@link HttpLimits#USER_PERCENT} percent of it, or more for a single request. The last quarter is reserved for users
  * who hold little, so that several busy users cannot lock out another. ANONYMOUS is exempt from both rules, because it
- * represents all clients of a node that has no authentication. Thread-safe.
+ * represents all clients of a node that has no authentication. The holder of a token may use {@link HttpLimits#HOLDER_PERCENT} percent, within its issuer's share. Thread-safe.
  */
 public final class SharedCapacity {
+    /** The user of the pool for leases that can last for hours. */
+    private static final Principal STREAMS = new Principal("Listener", "STREAM");
+
     private final String unit;
     private final long total;
     private final long exempt;
@@ -48,19 +51,59 @@ public final class SharedCapacity {
 
     /** Returns an empty lease with a different exempt size. */
     Lease lease(Principal user, long exemptSize) {
-        return new Lease(user, exemptSize);
+        return new Lease(user, user, exemptSize, 0);
+    }
+
+    /**
+     * Reserves memory that a request of the stream listener keeps until it ends, in addition to the lease's size, or throws an {@link HttpError}.
+     * Such requests leave half of the pool to Kafka clients.
+     */
+    Lease open(Principal user, Principal holder, long baseSize) {
+        if (pool.isScarceFor(STREAMS)) {
+            throw heapFull();
+        }
+        Lease lease = new Lease(user, holder, 0, baseSize);
+        lease.resize(0);
+        return lease;
+    }
+
+    synchronized long used() {
+        return used;
+    }
+
+    private HttpError heapFull() {
+        return HttpError.of(
+                Errors.BROKER_NOT_AVAILABLE,
+                "the node is busy: its heap has no room for more " + unit + "; retry later");
+    }
+
+    private void count(Principal user, long change) {
+        if (byUser.merge(user, change, Long::sum) == 0) {
+            byUser.remove(user);
+        }
     }
 
     /** The part of the capacity that one request or stream holds. */
     public final class Lease implements AutoCloseable {
         private final Principal user;
         private final long exemptSize;
+        private final Principal holder;
+        private final Principal poolUser;
+        private final long baseSize;
         private long size;
+        private long charged;
         private boolean closed;
 
-        private Lease(Principal user, long exemptSize) {
+        private Lease(Principal user, Principal holder, long exemptSize, long baseSize) {
             this.exemptSize = exemptSize;
             this.user = user;
+            this.holder = holder;
+            this.baseSize = baseSize;
+            this.poolUser = baseSize > 0 ? STREAMS : user;
+        }
+
+        Principal holder() {
+            return holder;
         }
 
         /** Grows the lease, or throws an {@link HttpError}. */
@@ -73,7 +116,7 @@ public final class SharedCapacity {
         /** Changes the size, or throws an {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
-                long more = counted(wanted) - counted(size);
+                long more = counted(wanted) - charged;
                 if (more <= 0) {
                     force(wanted);
                     return;
@@ -82,13 +125,14 @@ public final class SharedCapacity {
                 if (rejection.isPresent()) {
                     throw rejection.get();
                 }
-                if (!pool.tryTake(user, more)) {
-                    throw HttpError.of(
-                            Errors.BROKER_NOT_AVAILABLE,
-                            "the node is busy: its heap has no room for more " + unit + "; retry later");
+                if (closed) {
+                    return;
                 }
-                force(wanted);
-                pool.release(user, more); // force() has charged it again
+                if (!pool.tryTake(poolUser, more)) {
+                    throw heapFull();
+                }
+                size = wanted;
+                charge(more);
             }
         }
 
@@ -98,33 +142,47 @@ public final class SharedCapacity {
                 if (closed) {
                     return;
                 }
-                long change = counted(wanted) - counted(size);
+                long change = counted(wanted) - charged;
                 size = wanted;
-                if (change == 0) {
-                    return;
-                }
+                pool.adjust(poolUser, change);
+                charge(change);
+            }
+        }
+
+        private void charge(long change) {
+            if (change != 0) {
+                charged += change;
                 used += change;
-                pool.adjust(user, change);
-                if (byUser.merge(user, change, Long::sum) == 0) {
-                    byUser.remove(user);
+                count(user, change);
+                if (!holder.equals(user)) {
+                    count(holder, change);
                 }
             }
         }
 
         private long counted(long amount) {
-            return amount > exemptSize ? amount : 0;
+            return baseSize + (amount > exemptSize ? amount : 0);
+        }
+
+        private Optional<HttpError> overShare(String who, long share) {
+            return Optional.of(new HttpError(
+                            HttpResponseStatus.TOO_MANY_REQUESTS,
+                            Errors.THROTTLING_QUOTA_EXCEEDED.name(),
+                            who + " may have at most " + share + " " + unit + "; retry later")
+                    .with("retry-after", "1"));
         }
 
         private Optional<HttpError> check(long more) {
             long held = byUser.getOrDefault(user, 0L);
             long share = total * HttpLimits.USER_PERCENT / 100;
             boolean anonymous = user.equals(Principal.ANONYMOUS);
-            if (!anonymous && held + more > share && held > counted(size)) {
-                return Optional.of(new HttpError(
-                                HttpResponseStatus.TOO_MANY_REQUESTS,
-                                Errors.THROTTLING_QUOTA_EXCEEDED.name(),
-                                "a user may have at most " + share + " " + unit + "; retry later")
-                        .with("retry-after", "1"));
+            if (!anonymous && held + more > share && held > charged) {
+                return overShare("a user", share);
+            }
+            long ofHolder = holder.equals(user) ? 0 : byUser.getOrDefault(holder, 0L);
+            long holderShare = total * HttpLimits.HOLDER_PERCENT / 100;
+            if (ofHolder + more > holderShare && ofHolder > charged) {
+                return overShare("the holder of a token", holderShare);
             }
             long available = anonymous || held + more <= total / 16 ? total : total - total / 4;
             return used + more <= available
@@ -137,7 +195,8 @@ public final class SharedCapacity {
         @Override
         public void close() {
             synchronized (SharedCapacity.this) {
-                force(0);
+                pool.release(poolUser, charged);
+                charge(-charged);
                 closed = true;
             }
         }

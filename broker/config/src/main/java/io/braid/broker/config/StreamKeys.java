@@ -1,0 +1,61 @@
+package io.braid.broker.config;
+
+import static io.braid.broker.config.ConfigKey.key;
+
+import io.braid.protocol.memory.MemoryShare;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The keys of the HTTP listener for applications. */
+public final class StreamKeys {
+    public static final ConfigKey<Optional<HostPort>> LISTENER = key(
+            "stream.listener",
+            ConfigType.of(
+                    ConfigType.Wire.STRING,
+                    "host:port, or empty",
+                    text -> text.isEmpty() ? Optional.empty() : Optional.of(HostPort.parse(text))),
+            "",
+            "",
+            "The address on which a broker serves streams, records, keys and queue workers to applications. If it is empty, the listener is off."
+                    + " For TLS, add `STREAM:SSL` to listener.security.protocol.map.");
+    public static final ConfigKey<List<String>> ALLOWED_ORIGINS = key(
+            "stream.allowed.origins",
+            ConfigType.setOf("a list of origins, such as https://app.example.com, or *", StreamKeys::origin),
+            "",
+            "",
+            "The origins of the web pages that may use stream.listener.");
+    public static final ConfigKey<String> TOKEN_KEYS_FILE = key(
+            "stream.token.keys.file",
+            ConfigType.text(),
+            "",
+            "",
+            "A file with the keys that sign tokens, which the broker reloads when it changes. If it is set, stream.listener serves no anonymous client.");
+    public static final ConfigKey<Integer> MEMORY_PERCENT = key(
+            "stream.memory.percent",
+            ConfigType.integer(1, 60),
+            MemoryShare.LIVE_STREAMS.defaultPercent(),
+            "% of the heap",
+            "The memory limit for the requests and open streams of stream.listener. The effective limit is at least 32 MiB."
+                    + " Idle connections may use another fifth of this amount.");
+
+    public static final ConfigKey<Integer> LONG_POLL_TIMEOUT_MS = key(
+            "stream.long.poll.timeout.ms",
+            ConfigType.integer(1, 40_000),
+            "20000",
+            "ms",
+            "The time for which a long poll of the Durable Streams protocol waits for data before it returns 204.");
+
+    private StreamKeys() {}
+
+    static List<ConfigKey<?>> all() {
+        return List.of(LISTENER, ALLOWED_ORIGINS, TOKEN_KEYS_FILE, MEMORY_PERCENT, LONG_POLL_TIMEOUT_MS);
+    }
+
+    /** Returns an origin as browsers send it: in lower case, and without a default port or a final slash. */
+    private static String origin(String text) {
+        String origin = text.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
+        ConfigType.require(origin.matches("\\*|[a-z][a-z0-9+.-]*://([a-z0-9_.-]+|\\[[0-9a-f:]+])(:[0-9]{1,5})?"));
+        return origin.replaceFirst("^(http://.*):80$", "$1").replaceFirst("^(https://.*):443$", "$1");
+    }
+}

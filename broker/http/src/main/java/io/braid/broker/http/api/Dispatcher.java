@@ -1,0 +1,240 @@
+package io.braid.broker.http.api;
+
+import io.braid.broker.access.Identity;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.http.EventStream;
+import io.braid.broker.http.Exchange;
+import io.braid.broker.http.Preconditions;
+import io.braid.broker.http.RegistryProtocol;
+import io.braid.broker.http.Request;
+import io.braid.broker.http.Response;
+import io.braid.protocol.network.RequestContext;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayInputStream;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the admitted requests of all HTTP listeners, from routing to the response. Thread-safe. */
+public final class Dispatcher implements AutoCloseable {
+    private static final int MAX_SECONDS = 45;
+    private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
+
+    private final Gateway gateway;
+    private final ExecutorService threads;
+    private final AtomicLong clientIds = new AtomicLong(Client.FIRST_ID);
+    private final Map<EventStream, Identity> streams = new ConcurrentHashMap<>();
+
+    /**
+     * Creates a dispatcher.
+     *
+     * @param threads the executor for requests; the listeners' limits bound its queue, and {@link #close} shuts it down
+     */
+    public Dispatcher(Gateway gateway, ExecutorService threads) {
+        this.gateway = gateway;
+        this.threads = threads;
+    }
+
+    /** Serves a request, and closes its admission when the response is sent or the stream has ended. */
+    void serve(Router router, Exchange exchange, Request request, Admission admission) {
+        exchange.admit();
+        new Admitted(exchange, request, admission).start(router);
+    }
+
+    /** Ends the streams whose credentials are no longer valid, even if they are idle. */
+    public void endRevokedStreams() {
+        streams.forEach((stream, identity) -> {
+            if (!identity.valid().getAsBoolean()) {
+                stream.end();
+            }
+        });
+    }
+
+    public int streamCount() {
+        return streams.size();
+    }
+
+    /** A request in flight. Used by one thread at a time. */
+    @SuppressWarnings("FutureReturnValueIgnored") // every failure becomes a response
+    private final class Admitted {
+        private final Exchange exchange;
+        private final Request request;
+        private final Admission admission;
+        private final Client client;
+        private final CompletableFuture<Void> undelivered = new CompletableFuture<>();
+        private boolean onLoop;
+        private volatile boolean polls;
+
+        Admitted(Exchange exchange, Request request, Admission admission) {
+            this.exchange = exchange;
+            this.request = request;
+            this.admission = admission;
+            this.client = new Client(
+                    Dispatcher.this::send,
+                    clientIds,
+                    threads,
+                    request.peer(),
+                    admission.identity().principal());
+        }
+
+        void start(Router router) {
+            CompletableFuture<Response> response = route(router);
+            if (!response.isDone()) {
+                var timer = request.peer()
+                        .loop()
+                        .schedule(
+                                () -> response.completeExceptionally(new TimeoutException()),
+                                MAX_SECONDS,
+                                TimeUnit.SECONDS);
+                response.whenComplete((built, failure) -> timer.cancel(false));
+            }
+            response.thenApply(this::reserve).exceptionally(this::failed).thenAccept(this::finish);
+        }
+
+        private CompletableFuture<Response> route(Router router) {
+            try {
+                boolean forRegistry = RegistryProtocol.isPath(request.path());
+                String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
+                Router.Match match = router.find(request.method(), path);
+                Route route = match.route();
+                Query query = forRegistry || Route.isDurableStream(path)
+                        ? Query.parseLeniently(request.query())
+                        : Query.parse(request.query(), route.parameters());
+                Call call = new Call(
+                        request, match.path(), query, client, admission.memory(), this::readBody, this::startLongPoll);
+                onLoop = route.onLoop().test(query);
+                return onLoop && request.peer().loop().inEventLoop()
+                        ? admission.run(route, call)
+                        : CompletableFuture.completedFuture(call)
+                                .thenComposeAsync(
+                                        same -> admission.run(route, same),
+                                        onLoop ? request.peer().loop() : threads);
+            } catch (RuntimeException | StackOverflowError e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+
+        private CompletableFuture<Void> startLongPoll() {
+            admission.onLongPoll();
+            polls = true;
+            exchange.onAbandoned(() -> undelivered.complete(null));
+            return undelivered;
+        }
+
+        /** Reads the body and then rechecks the credentials, because a client can delay its body. */
+        private CompletableFuture<ByteArrayInputStream> readBody() {
+            CompletableFuture<ByteArrayInputStream> body = exchange.body(admission.memory()::add);
+            return onLoop ? body.thenApply(this::ifValid) : body.thenApplyAsync(this::ifValid, threads);
+        }
+
+        private <T> T ifValid(T value) {
+            if (!admission.identity().valid().getAsBoolean()) {
+                throw admission.revoked();
+            }
+            return value;
+        }
+
+        /** Charges a response to the memory budget until it is sent. Never rejects the response to a write. */
+        private Response reserve(Response built) {
+            Response response = polls ? ifValid(built) : built;
+            if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+                admission.memory().force(response.bodyBytes());
+                return response;
+            }
+            if (!Route.isDurableStream(request.path())) {
+                response = Preconditions.of(request).applyToRead(response);
+            }
+            admission.memory().resize(response.bodyBytes());
+            if (response.events().isPresent()) {
+                admission.onStream();
+            }
+            return response;
+        }
+
+        private Response failed(Throwable failure) {
+            undelivered.complete(null);
+            Response response = errorOf(failure).toResponse(request);
+            admission.memory().force(response.bodyBytes());
+            return response;
+        }
+
+        private void finish(Response response) {
+            admission.onResponse(response);
+            if (response.events().isPresent()) {
+                follow(response, response.events().get());
+                return;
+            }
+            client.close();
+            int pauseMs = client.takeThrottleMs();
+            if (pauseMs == 0) {
+                exchange.respond(response, admission::close);
+            } else { // Kafka clients throttle themselves; HTTP clients are throttled by delaying the response
+                request.peer()
+                        .loop()
+                        .schedule(() -> exchange.respond(response, admission::close), pauseMs, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        /** A stream keeps the client and the admission of its request until the connection closes. */
+        private void follow(Response response, Consumer<EventStream> source) {
+            exchange.onClose(() -> {
+                admission.close();
+                client.close();
+            });
+            exchange.respond(response.withEvents(stream -> {
+                streams.put(stream, admission.identity());
+                stream.sendOnlyWhile(admission.identity().valid());
+                stream.onClose(() -> streams.remove(stream));
+                source.accept(stream);
+            }));
+        }
+    }
+
+    private void send(RequestContext context, OptionalInt broker) {
+        if (broker.isPresent()) {
+            gateway.forward(context, broker.getAsInt());
+        } else {
+            gateway.handle(context);
+        }
+    }
+
+    static HttpError errorOf(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof HttpError rejection) {
+            return rejection;
+        }
+        if (cause instanceof TimeoutException) {
+            return HttpError.of(Errors.REQUEST_TIMED_OUT, "the request timed out after " + MAX_SECONDS + " s");
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the node is overloaded or shutting down");
+        }
+        if (cause instanceof ApiException) {
+            return HttpError.of(Errors.forException(cause), cause.getMessage());
+        }
+        LOG.error("event=http_request_failed", cause);
+        return new HttpError(
+                HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                Errors.UNKNOWN_SERVER_ERROR.name(),
+                "internal error; see the node's log");
+    }
+
+    @Override
+    public void close() {
+        streams.keySet().forEach(EventStream::end);
+        threads.shutdown();
+    }
+}

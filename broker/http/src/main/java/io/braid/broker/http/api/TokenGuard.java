@@ -1,0 +1,139 @@
+package io.braid.broker.http.api;
+
+import io.braid.broker.http.Response;
+import io.braid.broker.token.TokenScope;
+import io.braid.broker.token.TokenScope.Operation;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Enforces the scope of a token before a route runs. It denies every route that it does not name, so a new route is closed to tokens until it is
+ * added here. The route then checks the issuer's ACLs as usual. Immutable.
+ *
+ * @param streamTopics maps the raw path of a Durable Stream to its topic
+ */
+public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics) {
+    private static final String TOPIC = "/v1/topics/{topic}";
+    private static final String QUEUE = "/v1/queues/{group}";
+    private static final String STREAM = "/v1/stream/{path*}";
+
+    /** The parameters that cannot change which stored key the request's key selects. */
+    private static final Set<String> SAFE_WITH_KEYS = Set.of(
+            "key",
+            "partition",
+            "from",
+            "direction",
+            "value",
+            "header",
+            "as",
+            "limit",
+            "maxBytes",
+            "maxValue",
+            "lastEventId",
+            "decode",
+            "valueSchema",
+            "valueMessage");
+
+    CompletableFuture<Response> run(TokenScope scope, Route route, Call call) {
+        boolean posts = route.method().equals("POST");
+        String topic = call.path("topic");
+        switch (route.template()) {
+            case STREAM -> require(scope, operation(route), streamTopics.apply(call.path("path")), Optional.empty());
+            case TOPIC + "/records" ->
+                require(scope, operation(route), topic, posts ? Optional.empty() : exactKey(call));
+            case TOPIC + "/keys", TOPIC + "/keys/{key}", TOPIC + "/records/{partition}/{offset}" ->
+                require(scope, operation(route), topic, call.key());
+            case TOPIC + "/history", TOPIC + "/latest" -> require(scope, Operation.READ, topic, Optional.empty());
+            case QUEUE + "/acknowledge", QUEUE + "/release", QUEUE + "/reject", QUEUE + "/extend" ->
+                requireGroup(scope, call);
+            case QUEUE + "/receive" -> {
+                return receive(scope, route, call);
+            }
+            default -> throw denied("this route");
+        }
+        checkParameters(scope, call.query());
+        // A write would create a missing topic.
+        return posts && topic != null && !scope.operations().contains(Operation.CREATE)
+                ? cluster.withTopic(call, existing -> route.handler().handle(call))
+                : route.handler().handle(call);
+    }
+
+    private static Operation operation(Route route) {
+        return switch (route.method()) {
+            case "GET", "HEAD" -> Operation.READ;
+            case "POST" -> Operation.WRITE;
+            case "PUT" -> Operation.CREATE;
+            case "DELETE" -> Operation.DELETE;
+            default -> throw denied("this route");
+        };
+    }
+
+    /** A filter that ends with an asterisk selects a prefix. */
+    private static Optional<byte[]> exactKey(Call call) {
+        return call.query()
+                .text("key")
+                .filter(key -> !key.endsWith("*"))
+                .map(key -> key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** @param key the only key that the request can reach, or empty if it can reach all */
+    private static void require(TokenScope scope, Operation operation, String topic, Optional<byte[]> key) {
+        if (!scope.operations().contains(operation)) {
+            throw denied("the operation " + operation);
+        }
+        if (!scope.coversTopic(topic)) {
+            throw denied("the topic " + topic);
+        }
+        if (!scope.keys().isEmpty() && key.filter(scope::namesKey).isEmpty()) {
+            throw denied(
+                    key.isPresent() ? "this key" : "all keys of the topic; use /keys/KEY, or read /records?key=KEY");
+        }
+    }
+
+    private static void requireGroup(TokenScope scope, Call call) {
+        if (!scope.operations().contains(Operation.READ) || !scope.groups().contains(call.path("group"))) {
+            throw denied("reads in the group " + call.path("group"));
+        }
+    }
+
+    /** Reads the body first, because it names the topic. */
+    private static CompletableFuture<Response> receive(TokenScope scope, Route route, Call call) {
+        requireGroup(scope, call);
+        return call.content().get().thenCompose(body -> {
+            String topic = Call.string(JsonInput.tree(body), "topic")
+                    .orElseThrow(() -> HttpError.invalid("the field topic is required"));
+            require(scope, Operation.READ, topic, Optional.empty());
+            body.reset();
+            return route.handler()
+                    .handle(new Call(
+                            call.request(),
+                            call.path(),
+                            call.query(),
+                            call.client(),
+                            call.memory(),
+                            () -> CompletableFuture.completedFuture(body),
+                            call.longPoll()));
+        });
+    }
+
+    private static void checkParameters(TokenScope scope, Query query) {
+        for (String name : query.names()) {
+            if (!scope.keys().isEmpty() && !SAFE_WITH_KEYS.contains(name)) {
+                throw denied("the parameter " + name + ", because it is limited to keys");
+            }
+            if (name.endsWith("Schema") && !List.of("latest", "none").contains(query.text(name, ""))) {
+                throw denied("the schemas of other topics; set " + name + " to latest or none");
+            }
+        }
+    }
+
+    private static HttpError denied(String what) {
+        return new HttpError(HttpResponseStatus.FORBIDDEN, "INSUFFICIENT_SCOPE", "the token does not cover " + what)
+                .with("www-authenticate", "Bearer realm=\"Braid\", error=\"insufficient_scope\"");
+    }
+}

@@ -1,0 +1,425 @@
+package io.braid.broker.node.http;
+
+import static io.braid.broker.node.Limit.Kind.INPUT;
+import static io.braid.broker.node.Limit.Kind.SHARED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.read.ListAppender;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.node.Limit;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.tls.TestStores;
+import io.braid.broker.token.IssuerKey;
+import io.braid.broker.token.TokenVerifier;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jose4j.json.JsonUtil;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+
+/** Uses the stream listener of a secured node over TLS, with HTTP/1.1 and HTTP/2. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StreamListenerTest {
+    private static final String ORIGIN = "https://app.example";
+    private static final String SECRET = "0123456789abcdef0123456789abcdef";
+    private static final String RECORDS = "/v1/topics/chat.1/records";
+    private static final String READER = "{'topics':['chat.1'],'operations':['read']}";
+    private static final String ADMIN =
+            "Basic " + Base64.getEncoder().encodeToString("admin:secret".getBytes(StandardCharsets.UTF_8));
+
+    private final Map<Version, TestHttpClient> clients = new EnumMap<>(Version.class);
+    private final List<AutoCloseable> open = new ArrayList<>();
+    private TestNode node;
+    private TestHttpClient admin;
+    private TestHttpClient http;
+    private SSLContext tls;
+    private Path keys;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        TestStores stores = new TestStores(data);
+        keys = Files.writeString(
+                data.resolve("keys"), "app S admin\nold S admin\nalice S alice\nbob S bob\n".replace("S", SECRET));
+        Path users = Files.writeString(
+                data.resolve("users"), "admin=P\nalice=P\nbob=P\n".replace("P", "SCRAM-SHA-256=[password=secret]"));
+        node = TestNode.start(
+                data.resolve("node"),
+                "listeners",
+                "SASL_PLAINTEXT://127.0.0.1:0",
+                "sasl.enabled.mechanisms",
+                "SCRAM-SHA-256",
+                "sasl.initial.users.file",
+                users.toString(),
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users",
+                "User:admin;User:bob",
+                "listener.security.protocol.map",
+                "STREAM:SSL",
+                "listener.name.stream.ssl.keystore.type",
+                "PEM",
+                "listener.name.stream.ssl.keystore.location",
+                stores.pem("node").toString(),
+                "stream.listener",
+                "127.0.0.1:0",
+                "stream.allowed.origins",
+                "HTTPS://app.example:443/",
+                "stream.memory.percent",
+                "1",
+                "stream.token.keys.file",
+                keys.toString());
+        tls = TestStores.trusting(stores.authority());
+        for (Version version : Version.values()) {
+            clients.put(
+                    version,
+                    new TestHttpClient(
+                            "https",
+                            node.streamAddress(),
+                            HttpClient.newBuilder()
+                                    .version(version)
+                                    .sslContext(tls)
+                                    .build()));
+        }
+        http = clients.get(Version.HTTP_2);
+        admin = new TestHttpClient(node.adminAddress());
+        administer("POST", "/v1/topics", "{'name':'chat.1','partitions':1,'settings':{'key.index':'true'}}");
+        administer("POST", RECORDS, "{'key':'a','value':'first'}");
+        administer("POST", RECORDS, "{'key':'ab','value':'private'}");
+        administer("POST", "/v1/topics/other/records", "{'value':'private'}");
+    }
+
+    @AfterEach
+    void releasesAllMemory() throws Exception {
+        for (AutoCloseable one : open) {
+            one.close();
+        }
+        open.clear();
+        await().pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(admin.get("/metrics")
+                        .text()
+                        .lines()
+                        .filter(line -> line.startsWith("braid_stream_memory_used_bytes")))
+                .singleElement()
+                .asString()
+                .matches(".* 0(\\.0)?"));
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private void administer(String method, String path, String json) throws Exception {
+        var reply = admin.send(method, path, json.replace('\'', '"'), "authorization", ADMIN);
+        assertThat(reply.status()).as(reply.text()).isBetween(200, 204);
+    }
+
+    private static String token(String key, String json) throws Exception {
+        Map<String, Object> claims = new HashMap<>(JsonUtil.parseJson(json.replace('\'', '"')));
+        claims.putIfAbsent("exp", 4_000_000_000L);
+        return new IssuerKey(key, SECRET, "any").sign(claims);
+    }
+
+    /** Opens an event stream, and reads it up to the first record. */
+    private BufferedReader follow(Version version, String token) throws Exception {
+        TestHttpClient client = clients.get(version);
+        var response = client.client()
+                .send(
+                        client.request(
+                                        RECORDS + "?access_token=" + token,
+                                        "accept",
+                                        "text/event-stream",
+                                        "origin",
+                                        ORIGIN)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofInputStream());
+        open.add(response.body());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.version()).isEqualTo(version);
+        assertThat(response.headers().firstValue("access-control-allow-origin")).contains(ORIGIN);
+        BufferedReader events = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
+        assertThat(events.lines().anyMatch(line -> line.contains("first"))).isTrue();
+        return events;
+    }
+
+    private void assertEnds(BufferedReader events, String token, String reason) throws Exception {
+        assertThat(CompletableFuture.supplyAsync(() -> events.lines().count())).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(http.get(RECORDS + "?access_token=" + token).text()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void readerReceivesAnAppendThatExceedsTheFlowControlWindow(Version version) throws Exception {
+        BufferedReader events = follow(version, token("app", READER));
+
+        var reply = clients.get(version)
+                .post(RECORDS, "{\"value\":\"" + version + "x".repeat(200_000) + "\"}", "authorization", ADMIN);
+
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(events.lines().anyMatch(line -> line.contains(version + "xxx")))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void servesOnlyDataAndOnlyToAllowedOrigins(Version version) throws Exception {
+        TestHttpClient client = clients.get(version);
+        for (String path : List.of("/", "/metrics", "/v1/topics", "/v1/users", "/subjects")) {
+            assertThat(client.get(path, "authorization", ADMIN).status())
+                    .as(path)
+                    .isEqualTo(404);
+        }
+        var preflight = client.send(
+                "OPTIONS", RECORDS, "", "origin", ORIGIN, "access-control-request-headers", "authorization");
+        assertThat(preflight.status()).isEqualTo(204);
+        assertThat(preflight.header("access-control-allow-headers")).isEqualTo("authorization");
+        var anonymous = client.get(RECORDS, "origin", ORIGIN);
+        assertThat(anonymous.error()).isEqualTo("TOKEN_REQUIRED");
+        assertThat(anonymous.header("access-control-allow-origin")).isEqualTo(ORIGIN);
+        assertThat(client.get(RECORDS, "authorization", ADMIN, "origin", ORIGIN + ".org")
+                        .text())
+                .contains("stream.allowed.origins");
+        assertThat(client.post(RECORDS, "x".repeat(HttpLimits.MAX_BODY_BYTES + 1), "authorization", ADMIN)
+                        .status())
+                .isEqualTo(413);
+        assertThat(admin.get(RECORDS, "authorization", "Bearer " + token("app", READER))
+                        .status())
+                .isEqualTo(401);
+        assertThat(new TestHttpClient(node.streamAddress()).get(RECORDS).text()).contains("requires TLS");
+    }
+
+    /** Each line has the expected status, the method, the path below /v1/ and a body. */
+    private void assertStatuses(String claims, String table) throws Exception {
+        for (String line : table.lines().toList()) {
+            String[] row = line.split(" ", 4);
+            var reply = http.send(
+                    row[1],
+                    "/v1/" + row[2],
+                    row.length > 3 ? row[3] : "",
+                    "authorization",
+                    "Bearer " + token("app", claims));
+            assertThat(reply.status()).as("%s: %s", line, reply.text()).hasToString(row[0]);
+        }
+    }
+
+    @Test
+    void tokenCoversOnlyItsTopicsAndOperations() throws Exception {
+        assertStatuses(
+                READER,
+                """
+    200 GET topics/chat%2E1/records/0/0
+    200 POST topics/chat.1/history {"key":"a"}
+    403 GET topics/chat.10/records
+    403 GET topics/other/records/0/0
+    403 POST topics/other/latest {"keys":["a"]}
+    403 POST topics/chat.1/records {"value":1}
+    403 POST queues/jobs/receive {"topic":"chat.1"}
+    """);
+        assertStatuses(
+                "{'prefix':'chat.','operations':['write']}",
+                """
+    200 POST topics/chat.1/records {"key":"z","value":1}
+    404 POST topics/chat.2/records {"value":1}
+    403 POST topics/chats/records {"value":1}
+    403 POST topics/chat.1/records?valueSchema=other-value:1 {"value":1}
+    403 POST topics/chat.1/history {"key":"a"}
+    """);
+        assertStatuses(
+                "{'prefix':'chat.','operations':['read','write','create'],'groups':['jobs']}",
+                """
+    200 POST topics/chat.2/records {"value":1}
+    200 POST queues/jobs/receive {"topic":"chat.2","waitMs":0}
+    403 POST queues/jobs/receive {"topic":"other"}
+    403 POST queues/mail/acknowledge {"receipts":[]}
+    """);
+    }
+
+    @Test
+    void tokenForKeysReachesNoOtherKey() throws Exception {
+        String claims = "{'topics':['chat.1'],'keys':['a','a*'],'operations':['read','write'],'groups':['jobs']}";
+        assertStatuses(
+                claims,
+                """
+    200 GET topics/chat.1/keys/a
+    200 POST topics/chat.1/keys/a {"value":1}
+    400 POST topics/chat.1/keys/a {"key":"ab","value":1}
+    400 GET topics/chat.1/records?key=a&key=ab
+    403 GET topics/chat.1/keys/ab
+    403 GET topics/chat.1/records
+    403 GET topics/chat.1/records?key=a*
+    403 GET topics/chat.1/records?key=a&keyAs=hex
+    403 GET topics/chat.1/records/0/1
+    403 POST topics/chat.1/keys {"key":"ab","value":1}
+    403 POST topics/chat.1/records {"key":"ab","value":1}
+    403 POST topics/chat.1/latest {"keys":["ab"]}
+    403 POST queues/jobs/receive {"topic":"chat.1"}
+    """);
+        assertThat(http.get(RECORDS + "?key=a&access_token=" + token("app", claims))
+                        .text())
+                .contains("first")
+                .doesNotContain("private");
+    }
+
+    @Test
+    void tokenFollowsTheAclsOfItsIssuer() throws Exception {
+        String token = token("alice", READER);
+        assertThat(http.get(RECORDS + "?access_token=" + token).status()).isEqualTo(403);
+        try (Admin kafka = Admin.create(Map.of(
+                "bootstrap.servers",
+                node.bootstrap(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=admin password=secret;"))) {
+            AclBinding read = new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "chat.", PatternType.PREFIXED),
+                    new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW));
+            kafka.createAcls(List.of(read)).all().get();
+            BufferedReader events = follow(Version.HTTP_2, token);
+
+            kafka.deleteAcls(List.of(read.toFilter())).all().get();
+            administer("POST", RECORDS, "{'key':'z','value':'too late'}");
+
+            assertThat(events.lines()).noneMatch(line -> line.contains("too late"));
+            assertEnds(events, token, "TOPIC_AUTHORIZATION_FAILED");
+        }
+    }
+
+    @Test
+    void expiryAndRevocationEndIdleStreams() throws Exception {
+        BufferedReader ofKey = follow(Version.HTTP_1_1, token("old", READER));
+        BufferedReader ofUser = follow(Version.HTTP_2, token("bob", READER));
+        String brief =
+                token("app", READER.replace("}", ",'exp':" + (Instant.now().getEpochSecond() + 4) + "}"));
+        BufferedReader expiring = follow(Version.HTTP_2, brief);
+
+        Files.writeString(keys, Files.readString(keys).replace("old ", "a mistake\n# old "));
+        administer("DELETE", "/v1/users/bob", "");
+
+        assertEnds(ofKey, token("old", READER), "was revoked");
+        assertEnds(ofUser, token("bob", READER), "does not exist");
+        assertEnds(expiring, brief, "expired at");
+    }
+
+    @Test
+    @Limit(
+            kind = INPUT,
+            of = "Signed token",
+            value = TokenVerifier.MAX_TOKEN_CHARS,
+            unit = "characters",
+            error = "HTTP 401")
+    void tokensAppearInNoLogOrError() throws Exception {
+        String token = token("app", READER);
+        String signature = token.substring(token.lastIndexOf('.'));
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        Level before = root.getLevel();
+        log.start();
+        root.addAppender(log);
+        root.setLevel(Level.DEBUG);
+        open.add(() -> {
+            root.setLevel(before);
+            root.detachAppender(log);
+        });
+
+        for (String query : List.of(
+                "token=T",
+                "access_token=xT",
+                "access_token=T%FF",
+                "access_token=T&access_token=T",
+                "access_token=T&limit=x",
+                "access_token=T" + "a".repeat(6000),
+                "access_token=T" + "a".repeat(9000))) {
+            for (TestHttpClient client : clients.values()) {
+                var reply = client.get(RECORDS + "?" + query.replace("T", token));
+                assertThat(reply.status()).isIn(400, 401, 414);
+                assertThat(reply.text()).doesNotContain(signature);
+            }
+        }
+
+        assertThat(log.list).isNotEmpty().noneMatch(event -> (event.getFormattedMessage()
+                        + ThrowableProxyUtil.asString(event.getThrowableProxy()))
+                .contains(signature));
+    }
+
+    /** Announces a body without sending it, and returns the status: 100 if the node has reserved its memory. */
+    private String reserve(String holder) throws Exception {
+        Socket socket = tls.getSocketFactory()
+                .createSocket(
+                        "127.0.0.1",
+                        URI.create("https://" + node.streamAddress()).getPort());
+        open.add(socket);
+        String token = token(
+                "app",
+                "{'topics':['other'],'operations':['write'],'sub':'" + holder + "','jti':'" + open.size() + "'}");
+        socket.getOutputStream()
+                .write(("POST /v1/topics/other/records HTTP/1.1\r\nauthorization: Bearer " + token
+                                + "\r\ncontent-type: application/json\r\nexpect: 100-continue\r\ncontent-length: 6000000\r\n\r\n")
+                        .getBytes(StandardCharsets.UTF_8));
+        return new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8).substring(9);
+    }
+
+    @Test
+    @Limit(
+            kind = SHARED,
+            of = "Stream listener: requests and readers (half for one user)",
+            setting = "stream.memory.percent",
+            error = "HTTP 503, or 429 for one user")
+    @Limit(
+            kind = SHARED,
+            of = "Stream listener: requests and readers of one token holder",
+            value = HttpLimits.HOLDER_PERCENT,
+            unit = "% of the listener's memory",
+            error = "HTTP 429")
+    void holderAndIssuerLeaveMemoryForOthers() throws Exception {
+        assertThat(List.of(reserve("ann"), reserve("ann"), reserve("ben"))).containsExactly("100", "429", "100");
+
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> reserve("user-" + open.size()).equals("429"));
+
+        assertThat(http.get(RECORDS + "?access_token=" + token("alice", READER)).error())
+                .isEqualTo("TOPIC_AUTHORIZATION_FAILED");
+    }
+}
