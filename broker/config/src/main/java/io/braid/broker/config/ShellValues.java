@@ -15,14 +15,18 @@ public final class ShellValues {
 
     private ShellValues() {}
 
-    /** Returns the value that the user meant. Other than a path, a value that is valid with its quotes keeps them. */
+    /** Returns the value that the user meant. A secret that is valid with its quotes keeps them. */
     static String of(String key, String value) {
         if (PATH_KEY.matcher(key).matches()) {
             return key.equals(NodeKeys.LOG_DIRS.name()) || key.equals("log.dir") ? directories(value) : path(value);
         }
         String unquoted = unquote(value);
+        boolean secret = NodeKeys.TABLE
+                .find(key)
+                .filter(known -> known.type().wire() == ConfigType.Wire.PASSWORD)
+                .isPresent();
         return !unquoted.equals(value)
-                        && NodeKeys.TABLE.check(key, value).isPresent()
+                        && (!secret || NodeKeys.TABLE.check(key, value).isPresent())
                         && NodeKeys.TABLE.check(key, unquoted).isEmpty()
                 ? unquoted
                 : value;

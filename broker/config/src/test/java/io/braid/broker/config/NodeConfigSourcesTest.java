@@ -352,6 +352,17 @@ class NodeConfigSourcesTest {
     }
 
     @Test
+    void namesLoseTheirQuotesButSecretsKeepThem() throws Exception {
+        assertThat(inImage(
+                                "sasl.oauthbearer.expected.audience='a,b' listener.name.ssl.ssl.key.password='p'",
+                                "KAFKA_BROKER_RACK=\"eu-1\"")
+                        .texts())
+                .containsEntry("broker.rack", "eu-1")
+                .containsEntry("sasl.oauthbearer.expected.audience", "a,b")
+                .containsEntry("listener.name.ssl.ssl.key.password", "'p'");
+    }
+
+    @Test
     void bitnamisMountedCertificatesAreUsed() throws Exception {
         Path certificates = Files.createDirectories(directory.resolve("certs"));
         Path keys = Files.createFile(certificates.resolve("kafka.keystore.jks"));
