@@ -2,6 +2,7 @@ package io.braid.broker.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
@@ -43,6 +44,9 @@ final class CompiledJsonSchema extends SchemaLoader {
     private static final String BASE = "registry://schemas/";
     private static final Pattern META_SCHEMA = Pattern.compile(
             "https?://json-schema\\.org/draft(-0[467]|/2019-09|/2020-12)/(schema|meta/(core|applicator|unevaluated|validation|meta-data|format(-annotation)?|content))");
+    /** Matches the slash before digits that are not an array index. The digit N is %3N in a URI. */
+    private static final Pattern NUMERIC_NAME = Pattern.compile("/(?=(?:0\\d++|\\d{10,}+)(?:/|$))");
+
     private static final Map<String, Dialect> DIALECTS = new ConcurrentHashMap<>();
     private static final Map<String, CompiledJsonSchema> META_SCHEMAS = new ConcurrentHashMap<>();
 
@@ -205,16 +209,16 @@ final class CompiledJsonSchema extends SchemaLoader {
                                 .toList();
                     default -> List.of();
                 };
-        long stepsPerChar = 0;
         for (String regex : regexes) {
             if (!patterns.containsKey(regex)) {
                 patterns.put(regex, JsonPattern.compile(regex));
                 // A Unicode class such as \pL holds hundreds of ranges.
-                budget.spend(3L * pattern(regex).pattern().instructions() + 100L * regex.split("\\\\[pP]").length);
+                budget.spend(3L * pattern(regex).instructions() + 100L * regex.split("\\\\[pP]").length);
             }
-            stepsPerChar += pattern(regex).stepsPerChar();
         }
-        KeywordValidator validator = keyword.newValidator(at, value, parent, parent.getSchemaContext());
+        boolean refers = value.isTextual() && List.of("$ref", "$dynamicRef").contains(keyword.getValue());
+        JsonNode argument = refers ? TextNode.valueOf(escapePointer(value.textValue())) : value;
+        KeywordValidator validator = keyword.newValidator(at, argument, parent, parent.getSchemaContext());
         if (validator instanceof RefValidator ref) {
             unresolved.add(ref);
         }
@@ -225,6 +229,25 @@ final class CompiledJsonSchema extends SchemaLoader {
                     case "definitions", "$defs" -> 0;
                     default -> steps / 4;
                 };
-        return new JsonEvaluation.Metered(validator.getKeyword(), validator, 1 + stepsPerUse, stepsPerChar);
+        return new JsonEvaluation.Metered(
+                validator.getKeyword(),
+                validator,
+                1 + stepsPerUse,
+                regexes.stream().map(this::pattern).toList());
+    }
+
+    /**
+     * Percent-encodes the parts of a JSON pointer that the library would misread. It converts every run of digits to an
+     * int, which drops leading zeros and overflows, and it can decode a plus sign as a space.
+     */
+    private static String escapePointer(String ref) {
+        int start = ref.indexOf("#/");
+        return start < 0
+                ? ref
+                : ref.substring(0, start)
+                        + NUMERIC_NAME
+                                .matcher(ref.substring(start))
+                                .replaceAll("/%3")
+                                .replace("+", "%2B");
     }
 }

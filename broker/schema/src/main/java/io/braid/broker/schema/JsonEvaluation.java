@@ -101,6 +101,15 @@ final class JsonEvaluation extends ExecutionContext {
                     + " schemas; remove any $ref that leads back to itself");
         }
         budget.spend(keyword.steps() + keyword.stepsFor(node));
+        for (JsonPattern pattern : keyword.patterns()) {
+            if (!keyword.name().equals("pattern")) {
+                for (Map.Entry<String, JsonNode> property : node.properties()) {
+                    pattern.charge(property.getKey(), budget);
+                }
+            } else if (node.isTextual()) {
+                pattern.charge(node.textValue(), budget);
+            }
+        }
         if (isUnevaluatedPropertiesPresent() || isUnevaluatedItemsPresent()) {
             // The library now retains the evaluated children of each value, and searches them repeatedly.
             annotations.spend(node.isContainerNode() ? 2 + node.size() / 4 : 0);
@@ -109,8 +118,9 @@ final class JsonEvaluation extends ExecutionContext {
         }
     }
 
-    /** A keyword of a compiled schema, with its fixed cost and the cost of its patterns. */
-    record Metered(String name, KeywordValidator validator, long steps, long stepsPerChar) implements KeywordValidator {
+    /** A keyword of a compiled schema, with its fixed cost and its patterns. */
+    record Metered(String name, KeywordValidator validator, long steps, List<JsonPattern> patterns)
+            implements KeywordValidator {
         @Override
         public void validate(ExecutionContext context, JsonNode node, JsonNode root, NodePath at) {
             if (!context.getErrors().isEmpty()) {
@@ -147,16 +157,8 @@ final class JsonEvaluation extends ExecutionContext {
                 case "uniqueItems" -> hashingSteps(node);
                 case "enum", "const" -> steps * JsonTrees.weight(node);
                 case "multipleOf" -> node.isNumber() ? 10 * steps * JsonTrees.weight(node) : 0;
-                case "pattern" ->
-                    node.isTextual() ? stepsPerChar * (1 + node.textValue().length()) : 0;
-                case "patternProperties", "additionalProperties" ->
-                    stepsPerChar == 0
-                            ? node.size()
-                            : stepsPerChar
-                                    * node.propertyStream()
-                                            .mapToLong(
-                                                    entry -> 1L + entry.getKey().length())
-                                            .sum();
+                case "pattern" -> 0;
+                case "patternProperties", "additionalProperties" -> patterns.isEmpty() ? node.size() : 0;
                 default -> node.isContainerNode() ? node.size() : JsonTrees.weight(node);
             };
         }

@@ -176,7 +176,7 @@ final class JsonSubschema {
             all.add(at(get("properties").get(name)));
         }
         for (String regex : names("patternProperties")) {
-            budget.spend((1L + name.length()) * document.pattern(regex).stepsPerChar());
+            document.pattern(regex).charge(name, budget);
             if (document.pattern(regex).matches(name)) {
                 all.add(at(get("patternProperties").get(regex)));
             }

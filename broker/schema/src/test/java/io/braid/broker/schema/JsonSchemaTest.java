@@ -77,6 +77,7 @@ class JsonSchemaTest {
             {DRAFT2020,'allOf':[{'properties':{'a':INT}}],'unevaluatedProperties':false} | {'a':1,'b':1} | property 'b'
             {'pattern':'\\\\u0062'}                     | 'abc'         | ok
             {'pattern':'^(a+)+$'}                       | 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!' | does not match
+            {'patternProperties':{'^(?!x-)':INT},CLOSED} | {'a':1,'x-a':1} | property 'x-a'
             {'format':'email','$id':'x','$schema':'y'}  | 'a'           | ok
             {'items':{'$ref':'#/items'}}                | [1]           | the check nests more than
             {'multipleOf':3}                            | 1e999999999   | the exponent
@@ -97,7 +98,7 @@ class JsonSchemaTest {
             {'minLength':-1}                      | field minLength:
             {'$ref':'#/definitions/missing'}      | cannot be resolved
             {'allOf':[{'$ref':'#'}]}              | leads back to itself
-            {'pattern':'(?=a)'}                   | use RE2 syntax
+            {'pattern':'(a)\\\\1'}                | use RE2 syntax
             {'pattern':'((a{999}){999}){999}'}    | is not supported
             {'type':                              | not valid JSON at line 1
             """)
@@ -107,6 +108,25 @@ class JsonSchemaTest {
                         .parseStored(json(text), Map.of())
                         .decode(new Encoded(new SchemaId(1, Optional.empty()), Optional.empty(), UTF_8.encode("1"))))
                 .isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01, 01", "00, 00", "10, 10", "4294967297, 4294967297", "a+b c, a+b%20c", "a/01, a~101"})
+    void pointerSelectsTheExactName(String name, String segment) throws IOException {
+        String properties = "'properties':{'0':{},'1':{},'" + name + "':{'allOf':[INT]}}";
+        for (String file : List.of("", "other.json")) {
+            String items =
+                    "[{'$ref':'@#/properties/1'},{'$ref':'@#/properties/%s'},{'$ref':'@#/properties/%<s/allOf/0'}]"
+                            .formatted(segment)
+                            .replace("@", file);
+            ParsedSchema schema = SchemaFormat.JSON.parse(
+                    json("{" + properties + ",'items':" + items + "}"),
+                    Map.of("other.json", json("{" + properties + "}")));
+
+            assertThat(validate(schema, "['a',1,1]")).isEqualTo("ok");
+            assertThat(validate(schema, "[1,'a']")).startsWith("field [1]");
+            assertThat(validate(schema, "[1,1,'a']")).startsWith("field [2]");
+        }
     }
 
     @Test
