@@ -101,7 +101,8 @@ final class AvroCodec implements Codec {
 
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
-        byte[] payload = AvroEncoder.encode(root, JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
+        byte[] payload =
+                AvroEncoder.encode(root, JsonTrees.withSignedZeros(json, false), WorkBudget.forBytes(json.length()));
         return root.getType() == Schema.Type.BYTES
                 ? DecoderFactory.get()
                         .binaryDecoder(payload, null)
@@ -112,6 +113,6 @@ final class AvroCodec implements Codec {
 
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
-        AvroDecoder.decode(root, data.payloadBytes(), out);
+        AvroDecoder.decode(root, data, out);
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.protocol.json.Json;
 import java.io.EOFException;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -16,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -23,7 +25,7 @@ import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 
 /**
- * Decodes Avro to plain JSON: unions are not wrapped, bytes are base64, and logical types are readable.
+ * Decodes Avro to plain JSON: only ambiguous unions are wrapped, bytes are base64, and logical types are readable.
  *
  * <p>It streams from Avro's decoder, because Avro's generic reader allocates by the lengths that a record declares.
  * Every value adds to the output, so the output limit also bounds the work.
@@ -31,27 +33,33 @@ import org.apache.avro.io.DecoderFactory;
 final class AvroDecoder {
     static final int MAX_DECIMAL_BYTES = 128;
     private static final int UUID_BYTES = 16;
+    /** The characters of JSON per byte that the budget for comparing union branches assumes. */
+    private static final long ASSUMED_EXPANSION = 4;
 
     private AvroDecoder() {}
 
-    static void decode(Schema root, byte[] payload, JsonGenerator out) throws IOException {
+    static void decode(Schema root, Encoded data, JsonGenerator out) throws IOException {
+        byte[] payload = data.payloadBytes();
         if (root.getType() == Schema.Type.BYTES) { // serializers write such a payload without its length
             writeBytes(root, payload, out);
             return;
         }
         BinaryDecoder in = DecoderFactory.get().binaryDecoder(payload, null);
-        try {
-            new Walk(in, out, payload.length).value(root);
+        BoundedText text = new BoundedText(data);
+        try (JsonGenerator json = JsonCodec.FACTORY.createGenerator(text)) {
+            new Walk(in, json, text, payload.length, WorkBudget.forBytes(ASSUMED_EXPANSION * payload.length))
+                    .value(root);
         } catch (EOFException e) {
             throw new SchemaException("the payload ends too early for the schema", e);
         }
         if (!in.isEnd()) {
             throw new SchemaException("the payload is longer than the schema describes");
         }
+        out.writeRawValue(text.toString());
     }
 
     /** The traversal of one payload. */
-    private record Walk(BinaryDecoder in, JsonGenerator out, int payloadBytes) {
+    private record Walk(BinaryDecoder in, JsonGenerator out, BoundedText text, int payloadBytes, WorkBudget budget) {
         void value(Schema schema) throws IOException {
             if (out.getOutputContext().getNestingDepth() > SchemaLimits.MAX_DEPTH) {
                 throw SchemaException.tooDeep();
@@ -67,7 +75,7 @@ final class AvroDecoder {
                 }
                 case ARRAY -> array(schema.getElementType());
                 case MAP -> map(schema.getValueType());
-                case UNION -> value(choose(schema.getTypes()));
+                case UNION -> union(schema, choose(schema.getTypes()));
                 case ENUM -> out.writeString(choose(schema.getEnumSymbols()));
                 case STRING -> out.writeString(string());
                 case BYTES -> writeBytes(schema, bytes(in.readLong()), out);
@@ -78,6 +86,26 @@ final class AvroDecoder {
                 case DOUBLE -> out.writeNumber(in.readDouble());
                 case BOOLEAN -> out.writeBoolean(in.readBoolean());
                 case NULL -> out.writeNull();
+            }
+        }
+
+        private void union(Schema union, Schema branch) throws IOException {
+            if (!AvroUnions.hasChoice(union)) {
+                value(branch);
+                return;
+            }
+            out.flush();
+            // The generator writes a colon or comma together with the value that follows it.
+            int start = text.length()
+                    + (out.getOutputContext().inObject()
+                                    || out.getOutputContext().getEntryCount() > 0
+                            ? 1
+                            : 0);
+            value(branch);
+            out.flush();
+            Optional<String> wrapper = AvroUnions.wrapper(union, branch, () -> text.from(start), budget);
+            if (wrapper.isPresent()) {
+                text.wrap(start, "{" + Json.of(wrapper.get()) + ":", "}");
             }
         }
 

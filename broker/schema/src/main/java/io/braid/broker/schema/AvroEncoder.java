@@ -13,10 +13,10 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.avro.AvroTypeException;
@@ -30,12 +30,6 @@ import org.apache.avro.util.internal.Accessor;
 /** Converts one plain JSON value to Avro, as the inverse of {@link AvroDecoder}. Confined to one thread. */
 final class AvroEncoder {
     private static final Set<String> NON_FINITE = Set.of("NaN", "Infinity", "-Infinity");
-    /** Tries the branches last that would round a number, or read an ordinary word as base64. */
-    private static final Comparator<Schema> BRANCH_ORDER = Comparator.comparingInt(branch -> switch (branch.getType()) {
-        case FLOAT -> 2;
-        case DOUBLE, BYTES, FIXED -> 1;
-        default -> 0;
-    });
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
@@ -49,6 +43,17 @@ final class AvroEncoder {
 
     static byte[] encode(Schema schema, JsonNode json, WorkBudget budget) throws IOException {
         return new AvroEncoder(budget, false).toBytes(schema, json, 0);
+    }
+
+    /** Returns whether a value can be encoded. Throws if the budget is exhausted. */
+    static boolean accepts(Schema schema, JsonNode json, WorkBudget budget) throws IOException {
+        try {
+            encode(schema, json, budget);
+            return true;
+        } catch (SchemaException e) {
+            budget.spend(10);
+            return false;
+        }
     }
 
     static byte[] encodeDefault(Schema.Field field, WorkBudget budget, int depth) throws IOException {
@@ -171,12 +176,13 @@ final class AvroEncoder {
         out.writeLong(0);
     }
 
-    /** Selects the first branch that accepts the value, or else the branch that a wrapper such as {"int":1} names. */
+    /** Selects a branch by the rules of {@link AvroUnions}. */
     private void union(Schema union, JsonNode json, int depth) throws IOException {
         budget.spend(union.getTypes().size());
+        Optional<Integer> marked = inDefault ? Optional.empty() : AvroUnions.marked(union, json);
         List<Schema> branches = union.getTypes().stream()
-                .filter(branch -> fits(branch, json))
-                .sorted(BRANCH_ORDER)
+                .filter(branch -> marked.isEmpty() && fits(branch, json))
+                .sorted(AvroUnions.order(union, json))
                 .toList();
         SchemaException failure = null;
         for (Schema branch : branches) {
@@ -190,9 +196,10 @@ final class AvroEncoder {
                 failure = e;
             }
         }
-        Integer named = json.isObject() && json.size() == 1 && !inDefault
-                ? union.getIndexNamed(json.fieldNames().next())
-                : null;
+        Integer named = inDefault
+                ? null
+                : marked.or(() -> AvroUnions.onlyKey(json).map(union::getIndexNamed))
+                        .orElse(null);
         if (named == null) {
             throw branches.size() == 1 ? failure : new SchemaException(mismatch(union, json));
         }

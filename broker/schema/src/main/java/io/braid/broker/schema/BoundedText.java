@@ -13,10 +13,28 @@ final class BoundedText extends Writer {
 
     @Override
     public void write(char[] chars, int offset, int length) throws SchemaException {
+        requireRoom(length);
+        text.append(chars, offset, length);
+    }
+
+    private void requireRoom(int length) throws SchemaException {
         if (length > maxChars - text.length()) {
             throw new SchemaException("the decoded data would exceed " + maxChars + " characters");
         }
-        text.append(chars, offset, length);
+    }
+
+    int length() {
+        return text.length();
+    }
+
+    String from(int start) {
+        return text.substring(start);
+    }
+
+    /** Encloses the text from a position to the end. */
+    void wrap(int start, String before, String after) throws SchemaException {
+        requireRoom(before.length() + after.length());
+        text.insert(start, before).append(after);
     }
 
     @Override

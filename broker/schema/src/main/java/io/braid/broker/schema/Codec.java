@@ -25,6 +25,10 @@ interface Codec {
         return text(normalize);
     }
 
+    default boolean isEquivalentTo(Codec other) throws IOException {
+        return JsonTrees.equivalent(text(false), other.text(false));
+    }
+
     default String serialized() throws IOException {
         return text(false);
     }

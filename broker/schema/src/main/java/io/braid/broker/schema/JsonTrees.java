@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
@@ -66,15 +67,34 @@ final class JsonTrees {
     }
 
     static JsonNode schema(String text) throws IOException {
-        return read(SCHEMAS, "the schema", text);
+        return read(SCHEMAS, "the schema", SCHEMAS.createParser(text));
     }
 
     static JsonNode payload(String text) throws IOException {
-        return read(PAYLOADS, "the payload", text);
+        return read(PAYLOADS, "the payload", PAYLOADS.createParser(text));
     }
 
-    private static JsonNode read(ObjectReader reader, String source, String text) throws IOException {
-        try (JsonParser in = reader.createParser(text)) {
+    /** Reads a payload for a binary format. Each -0.0 becomes a double, because a BigDecimal would lose the sign. */
+    static JsonNode withSignedZeros(String text, boolean allowDuplicateKeys) throws IOException {
+        ObjectReader reader =
+                allowDuplicateKeys ? PAYLOADS.without(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY) : PAYLOADS;
+        return read(reader, "the payload", new JsonParserDelegate(reader.createParser(text)) {
+            @Override
+            public boolean isNaN() throws IOException { // Jackson's test for numbers that a BigDecimal cannot hold
+                return getText().startsWith("-0") && new BigDecimal(getText()).signum() == 0;
+            }
+        });
+    }
+
+    /** Compares two schemas, ignoring the order of keys and the spelling of numbers. */
+    static boolean equivalent(String one, String other) throws IOException {
+        Comparator<JsonNode> values = (a, b) ->
+                a.isNumber() && b.isNumber() ? a.decimalValue().compareTo(b.decimalValue()) : a.equals(b) ? 0 : 1;
+        return schema(one).equals(values, schema(other));
+    }
+
+    private static JsonNode read(ObjectReader reader, String source, JsonParser in) throws IOException {
+        try (in) {
             if (in.nextToken() == null) {
                 throw new SchemaException(source + " is empty");
             }

@@ -55,6 +55,11 @@ public final class ParsedSchema {
         return format.guard(() -> codec.identity(normalize));
     }
 
+    /** Returns whether two schemas differ only as registries reformat them, for example in the order of keys. */
+    public boolean isEquivalentTo(ParsedSchema other) throws SchemaException {
+        return format == other.format && format.guard(() -> codec.isEquivalentTo(other.codec));
+    }
+
     /** Returns the base64 descriptor of a Protobuf schema, and the text of any other schema. */
     public String serialized() throws SchemaException {
         return format.guard(codec::serialized);
@@ -100,7 +105,7 @@ public final class ParsedSchema {
     /**
      * Converts JSON, in the form that {@link #decode} returns, to the bytes that follow a schema id prefix.
      *
-     * @param messageType the name of a Protobuf message; empty selects the first one
+     * @param messageType the name of a Protobuf message; empty selects it by the JSON
      */
     public byte[] encode(String json, Optional<String> messageType) throws SchemaException {
         if (json.length() > SchemaLimits.MAX_JSON_CHARS) {

@@ -37,7 +37,8 @@ public final class ProtoLimits {
      */
     String prepare(String text) throws IOException {
         StringBuilder out = new StringBuilder();
-        Matcher tokens = TOKEN.matcher(text.startsWith("\ufeff") ? text.substring(1) : text);
+        String lines = text.replaceAll("\r(?!\n)", "\n");
+        Matcher tokens = TOKEN.matcher(lines.startsWith("\ufeff") ? lines.substring(1) : lines);
         int depth = 0;
         while (tokens.find()) {
             String token = tokens.group();

@@ -1,16 +1,17 @@
 package io.braid.broker.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.ExtensionRegistry;
-import com.google.protobuf.TypeRegistry;
-import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,12 +21,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A Protobuf schema. Its JSON is the standard mapping, with the field names of the schema and with default values. */
 final class ProtobufCodec implements Codec {
     private static final String ROOT_NAME = "schema";
+    /** The lowest tag of a field. As a count of message indexes, it would mean four levels of nesting. */
+    private static final int MIN_TAG = 8;
 
     private final String source;
     private final Map<String, String> references;
@@ -33,8 +37,10 @@ final class ProtobufCodec implements Codec {
     private final ProtoFile file;
     private final FileDescriptor root;
     private final ProtobufValidator validator;
-    /** The types that an Any can hold. Null until JSON is converted. */
-    private volatile TypeRegistry types;
+    /** The types that JSON selects by its keys: the first message, and the top-level messages that no other one contains. */
+    private final List<Descriptor> eventTypes;
+    /** Null until JSON is converted. */
+    private volatile ProtobufJson mapping;
 
     private final int maxOneofs;
 
@@ -52,6 +58,15 @@ final class ProtobufCodec implements Codec {
         root = file.descriptor();
         validator = new ProtobufValidator(root);
         maxOneofs = messages().mapToInt(type -> type.getOneofs().size()).max().orElse(0);
+        Set<Descriptor> contained = ProtoFile.messages(root)
+                .flatMap(type -> type.getFields().stream()
+                        .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                        .map(FieldDescriptor::getMessageType)
+                        .filter(part -> !part.equals(type)))
+                .collect(Collectors.toSet());
+        eventTypes = root.getMessageTypes().stream()
+                .filter(type -> type.getIndex() == 0 || !contained.contains(type))
+                .toList();
     }
 
     private Stream<Descriptor> messages() {
@@ -92,6 +107,11 @@ final class ProtobufCodec implements Codec {
     }
 
     @Override
+    public boolean isEquivalentTo(Codec other) throws IOException {
+        return identity(true).equals(other.identity(true));
+    }
+
+    @Override
     public String serialized() {
         return Base64.getEncoder().encodeToString(file.resolved().toByteArray());
     }
@@ -103,16 +123,29 @@ final class ProtobufCodec implements Codec {
 
     @Override
     public void validate(ByteBuffer payload, Optional<ByteBuffer> headerRest, WorkBudget budget) throws IOException {
+        if (headerRest.isEmpty() && lacksIndexes(payload)) {
+            throw new SchemaException(
+                    "the record has no message index, which most deserializers require; use a serializer that writes it, or validate only the id");
+        }
         CodedInputStream in = stream(payload);
         validator.message(in, messageType(headerRest.isPresent() ? stream(headerRest.get()) : in), 0, 1, budget);
     }
 
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
-        Descriptor type = messageType.isPresent() ? named(messageType.get()) : choose(root.getMessageTypes(), 0);
         size().checkJson(json, maxOneofs);
-        DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-        JsonFormat.parser().usingTypeRegistry(types()).merge(json, message);
+        JsonNode tree = JsonTrees.withSignedZeros(json, true);
+        Descriptor type = messageType.isPresent() ? named(messageType.get()) : choose(root.getMessageTypes(), 0);
+        if (tree instanceof ObjectNode object && !ProtobufJson.isWellKnown(type)) {
+            if (object.has(ProtobufJson.TYPE)
+                    && mapping().field(type, ProtobufJson.TYPE).isEmpty()) {
+                type = named(object.remove(ProtobufJson.TYPE).asText());
+            } else if (messageType.isEmpty()) {
+                type = typeWith(object.propertyStream().map(Map.Entry::getKey).toList())
+                        .orElse(type);
+            }
+        }
+        Message message = mapping().parse(tree, type);
         List<Integer> indexes = new ArrayList<>();
         for (Descriptor level = type; level != null; level = level.getContainingType()) {
             indexes.add(0, level.getIndex());
@@ -125,9 +158,18 @@ final class ProtobufCodec implements Codec {
         for (int index : indexes) {
             out.writeSInt32NoTag(index);
         }
-        message.build().writeTo(out);
+        message.writeTo(out);
         out.flush();
         return bytes.toByteArray();
+    }
+
+    /** Returns the first event type that has a field for each key. */
+    private Optional<Descriptor> typeWith(List<String> keys) throws IOException {
+        ProtobufJson json = mapping();
+        return eventTypes.stream()
+                .filter(type ->
+                        keys.stream().allMatch(key -> json.field(type, key).isPresent()))
+                .findFirst();
     }
 
     /** Finds a type by its name, with or without the package. */
@@ -146,33 +188,58 @@ final class ProtobufCodec implements Codec {
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
         CodedInputStream in = stream(data.payload());
-        Descriptor type = messageType(
-                data.headerRest().isPresent() ? stream(data.headerRest().get()) : in);
-        ByteBuffer message = data.payload().slice().position(in.getTotalBytesRead());
+        boolean indexed = data.headerRest().isPresent() || !lacksIndexes(data.payload());
+        Descriptor type = indexed
+                ? messageType(
+                        data.headerRest().isPresent() ? stream(data.headerRest().get()) : in)
+                : choose(root.getMessageTypes(), 0);
+        ByteBuffer bytes = data.payload().slice().position(in.getTotalBytesRead());
         size().check(in, type);
-        BoundedText json = new BoundedText(data);
-        JsonFormat.printer()
-                .usingTypeRegistry(types())
-                .preservingProtoFieldNames()
-                .alwaysPrintFieldsWithNoPresence()
-                .omittingInsignificantWhitespace()
-                .appendTo(
-                        DynamicMessage.newBuilder(type)
-                                .mergeFrom(ByteString.copyFrom(message))
-                                .buildPartial(),
-                        json);
-        JsonCodec.copy(json.toString(), out); // removes the printer's HTML escapes
-    }
-
-    private TypeRegistry types() {
-        if (types == null) {
-            types = TypeRegistry.newBuilder().add(messages().toList()).build();
+        Message message = ProtobufJson.read(type, ByteString.copyFrom(bytes));
+        if (!indexed && !message.getUnknownFields().asMap().isEmpty()) {
+            throw new SchemaException(
+                    "the record has no message index, and does not match the first message " + type.getFullName());
         }
-        return types;
+        String json = mapping().print(message, new BoundedText(data));
+        if (resemblesAnotherType(message)) {
+            json = "{\"" + ProtobufJson.TYPE + "\":\"" + type.getFullName() + (json.equals("{}") ? "\"" : "\",")
+                    + json.substring(1);
+        }
+        JsonCodec.copy(json, out); // removes the printer's HTML escapes
     }
 
-    private ProtobufSize size() {
-        return new ProtobufSize(types(), ExtensionRegistry.getEmptyRegistry());
+    private boolean resemblesAnotherType(Message message) throws IOException {
+        Descriptor type = message.getDescriptorForType();
+        List<String> printed = type.getFields().stream()
+                .filter(field -> !field.hasPresence() || message.hasField(field))
+                .map(FieldDescriptor::getName)
+                .toList();
+        return !ProtobufJson.isWellKnown(type)
+                && !typeWith(printed).orElse(type).equals(type);
+    }
+
+    /** Detects a payload that starts with a field, as the serializer for KafkaJS writes it. */
+    private boolean lacksIndexes(ByteBuffer payload) {
+        if (!payload.hasRemaining() || Byte.toUnsignedInt(payload.get(payload.position())) < MIN_TAG) {
+            return false;
+        }
+        try {
+            messageType(stream(payload));
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private ProtobufJson mapping() throws IOException {
+        if (mapping == null) {
+            mapping = new ProtobufJson(messages().toList());
+        }
+        return mapping;
+    }
+
+    private ProtobufSize size() throws IOException {
+        return new ProtobufSize(mapping().types(), ExtensionRegistry.getEmptyRegistry());
     }
 
     private static CodedInputStream stream(ByteBuffer bytes) throws IOException {

@@ -85,7 +85,7 @@ final class ProtobufSize {
                 add((field == null ? MESSAGE_BYTES : FIELD_BYTES) + (long) factor * (in.getTotalBytesRead() - before));
             }
         }
-        Descriptor packedType = typeUrl.isEmpty() ? null : types.getDescriptorForTypeUrl(typeUrl);
+        Descriptor packedType = ProtobufJson.find(types, typeUrl);
         if (packedType != null) { // the JSON printer parses the content of an Any
             message(packed.newCodedInput(), packedType, depth + 1);
         }

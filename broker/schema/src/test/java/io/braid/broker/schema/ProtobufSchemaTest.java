@@ -94,6 +94,14 @@ class ProtobufSchemaTest {
         }
     }
 
+    @Test
+    void everyKindOfLineEndEndsAComment() throws IOException {
+        for (String end : List.of("\r", "\r\n")) {
+            assertThat(parse(("// header\n" + EVERYTHING).replace("\n", end)).identity(false))
+                    .isEqualTo(parse(EVERYTHING).identity(false));
+        }
+    }
+
     /** Registries store a hash of the identity, so this text must not change with a library. */
     @Test
     void everyDeclarationSurvivesBothConversions() throws IOException {
