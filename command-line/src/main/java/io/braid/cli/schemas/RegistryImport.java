@@ -146,7 +146,8 @@ final class RegistryImport {
                 changed.put("compatibility", value.asText());
             } else if (key.equals("normalize")) {
                 changed.put(key, value.asBoolean());
-            } else if (!unset) {
+            } else if (!unset
+                    && !(key.equals("compatibilityPolicy") && value.asText().equalsIgnoreCase("STRICT"))) {
                 omit(key + " in " + path, "the setting is not supported");
             }
         });

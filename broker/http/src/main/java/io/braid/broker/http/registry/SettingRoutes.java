@@ -24,7 +24,24 @@ final class SettingRoutes {
 
     /** Settings of other registries, which must not be ignored silently. */
     private static final List<String> UNSUPPORTED = List.of(
-            "alias", "compatibilityGroup", "defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet");
+            "alias",
+            "aliasForDeks",
+            "compatibilityGroup",
+            "defaultMetadata",
+            "overrideMetadata",
+            "defaultRuleSet",
+            "overrideRuleSet");
+
+    /** Settings of other registries, each with the only value that describes this registry. */
+    private static final Map<String, String> FIXED = new TreeMap<>(Map.of(
+            "compatibilityPolicy",
+            "STRICT",
+            "validateFields",
+            "false",
+            "validateRules",
+            "false",
+            "validateNewSchemas",
+            "true"));
 
     private SettingRoutes() {}
 
@@ -52,13 +69,22 @@ final class SettingRoutes {
                             RegistryException.NOT_PERMITTED, "this registry does not support the setting " + key);
                 }
             }
+            FIXED.forEach((key, value) -> {
+                if (body.hasNonNull(key) && !body.get(key).asText().equalsIgnoreCase(value)) {
+                    throw new RegistryException(
+                            RegistryException.NOT_PERMITTED,
+                            "this registry does not support %s=%s; omit the setting, or use %s"
+                                    .formatted(key, body.get(key), value));
+                }
+            });
             Fields settings = new Fields();
             if (body.hasNonNull(NORMALIZE)) {
                 String value =
                         choice(body, NORMALIZE, List.of("true", "false"), RegistryException.NOT_PERMITTED, NORMALIZE);
                 settings.put(NORMALIZE, Boolean.valueOf(value));
             }
-            if (settings.isEmpty() || body.hasNonNull("compatibility")) {
+            if ((settings.isEmpty() && FIXED.keySet().stream().noneMatch(body::hasNonNull))
+                    || body.hasNonNull("compatibility")) {
                 settings.put(
                         SchemaTable.COMPATIBILITY,
                         choice(

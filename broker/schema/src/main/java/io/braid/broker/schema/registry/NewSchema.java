@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
@@ -58,6 +59,19 @@ public record NewSchema(
         return stored -> acceptsAttributes(stored)
                 && contents.stream()
                         .anyMatch(content -> stored.fingerprint().equals(fingerprint(content, stored.attributes())));
+    }
+
+    /** Returns whether a schema comes from another product's registry, and equals this one apart from its text. */
+    boolean mayBeImportedAs(StoredSchema stored) {
+        return !stored.guid().equals(stored.fingerprint())
+                && stored.format().equals(format.name())
+                && Set.copyOf(stored.references()).equals(Set.copyOf(references))
+                && acceptsAttributes(stored);
+    }
+
+    /** Returns a GUID for an import that has none. It differs from the fingerprint, which marks the schema as imported. */
+    Uuid importGuid(ParsedSchema parsed) throws SchemaException {
+        return hash(List.of("imported", content(parsed, normalize).toString(), attributes));
     }
 
     private boolean acceptsAttributes(StoredSchema stored) {

@@ -79,9 +79,10 @@ public final class Registry {
         SchemaTable table = table();
         List<SchemaVersion> versions = Subjects.versions(table, subject, withDeleted);
         Optional<SchemaVersion> exact = find(table, versions, schema::isSpelledAs);
+        Operation operation = new Operation(user);
         return exact.isPresent() || versions.isEmpty()
                 ? CompletableFuture.completedFuture(exact)
-                : new Operation(user).run(() -> find(table, versions, schema.matcher(schema.parseLeniently(table))));
+                : operation.run(() -> operation.findEqual(table, versions, schema, schema.parseLeniently(table)));
     }
 
     /** Adds a compatible version, or returns the version that already has the schema. */
@@ -91,7 +92,8 @@ public final class Registry {
             SchemaTable table = table();
             List<SchemaVersion> live = Subjects.versions(table, subject, false);
             ParsedSchema added = schema.parse(table);
-            StoredSchema stored = find(table, live, schema.matcher(added))
+            StoredSchema stored = operation
+                    .findEqual(table, live, schema, added)
                     .map(table::schemaOf)
                     .orElse(null);
             if (stored == null) {
@@ -124,9 +126,11 @@ public final class Registry {
             Principal user, String subject, NewSchema schema, Origin origin) {
         return new Operation(user).addVersion(subject, origin.version(), () -> {
             SchemaTable table = table();
-            Optional<Uuid> guid = origin.guid().or(() -> table.byId(origin.id()).map(StoredSchema::guid));
-            StoredSchema stored =
-                    schema.toStored(schema.parseLeniently(table), guid, "").withId(origin.id());
+            ParsedSchema added = schema.parseLeniently(table);
+            Uuid guid = origin.guid()
+                    .or(() -> table.byId(origin.id()).map(StoredSchema::guid))
+                    .orElse(schema.importGuid(added));
+            StoredSchema stored = schema.toStored(added, Optional.of(guid), "").withId(origin.id());
             return new SchemaChange.Import(
                     subject, table.revision(subject, schema.references()), stored, origin.version(), origin.deleted());
         });
@@ -231,6 +235,28 @@ public final class Registry {
                         .reduce((older, newer) -> newer)
                         .orElseThrow(() -> timedOut("another request has deleted the new version")));
             });
+        }
+
+        /** Finds a version by its fingerprint, or else an imported version whose registry has reformatted the text. */
+        Optional<SchemaVersion> findEqual(
+                SchemaTable table, List<SchemaVersion> versions, NewSchema schema, ParsedSchema wanted)
+                throws SchemaException {
+            Optional<SchemaVersion> found = find(table, versions, schema.matcher(wanted));
+            for (int i = versions.size() - 1; i >= 0 && found.isEmpty(); i--) {
+                checkDeadline();
+                found = Optional.of(versions.get(i))
+                        .filter(version -> schema.mayBeImportedAs(table.schemaOf(version))
+                                && isEquivalent(table, version, wanted));
+            }
+            return found;
+        }
+
+        private boolean isEquivalent(SchemaTable table, SchemaVersion version, ParsedSchema wanted) {
+            try {
+                return wanted.isEquivalentTo(parsed.get(table, version.id()));
+            } catch (SchemaException e) {
+                return false; // a flawed old version must not block the subject
+            }
         }
 
         /** Returns the reasons for the newest incompatible version. */
