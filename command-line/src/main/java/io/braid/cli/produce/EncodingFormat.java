@@ -15,6 +15,7 @@ import io.braid.client.producer.ProducerRecord;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class EncodingFormat implements LineFormat, AutoCloseable {
     private final Map<String, SchemaEncoder> bySubject = new HashMap<>();
     private final Map<Integer, ParsedSchema> byId = new HashMap<>();
     private Optional<String> needsDefaults; // the topic, until the first record
+    private long blankLines;
 
     EncodingFormat(
             LineFormat format,
@@ -50,11 +52,30 @@ final class EncodingFormat implements LineFormat, AutoCloseable {
         this.needsDefaults = topic.filter(name -> external.isEmpty());
     }
 
+    /** Skips a blank line that cannot be encoded. With a string schema, such a line is a value. */
     @Override
     public Optional<ProducerRecord<byte[], byte[]>> parse(byte[] line) {
-        Optional<ProducerRecord<byte[], byte[]>> parsed = format.parse(line);
         needsDefaults.ifPresent(this::addDefaults);
         needsDefaults = Optional.empty();
+        try {
+            return encodeParts(format.parse(line));
+        } catch (IllegalArgumentException e) {
+            if (!new String(line, StandardCharsets.UTF_8).isBlank()
+                    || choices.values().stream()
+                            .allMatch(choice -> choice.schema().isEmpty())) {
+                throw e;
+            }
+            blankLines++;
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the number of skipped blank lines. */
+    long blankLines() {
+        return blankLines;
+    }
+
+    private Optional<ProducerRecord<byte[], byte[]>> encodeParts(Optional<ProducerRecord<byte[], byte[]>> parsed) {
         return choices.isEmpty()
                 ? parsed
                 : parsed.map(record -> new ProducerRecord<>(

@@ -111,6 +111,9 @@ public final class ProduceCommand extends ClientCommand {
                 boolean resumable = end.isEmpty() && e.getCause() instanceof PartitionCheck.MissingPartitionException;
                 throw resumable ? sender.finishEarlierLines(e) : e;
             }
+            if (encoding.blankLines() > 0) {
+                console.error("skipped " + encoding.blankLines() + " blank lines, which the schema cannot encode");
+            }
             print(sender);
         }
     }

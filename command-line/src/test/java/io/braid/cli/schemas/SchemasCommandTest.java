@@ -163,6 +163,21 @@ class SchemasCommandTest {
     }
 
     @Test
+    void blankLinesAreSkippedUnlessTheSchemaAcceptsThem() throws IOException {
+        schemas("register spaced-value " + file("s.avsc", MockRegistry.ORDER));
+        schemas("register words-value " + file("w.avsc", "'string'"));
+
+        assertThat(run(TEA + "\n \t\r\n" + TEA, "produce spaced --partition 0 --value-schema latest")
+                        .err())
+                .contains("skipped 2 blank lines");
+        succeed("\nk=" + TEA, "produce spaced --partition 0 --value-schema latest --key-separator =");
+        succeed("\n", "produce words --value-schema latest");
+
+        assertThat(consume("spaced --decode")).isEqualTo(TEA.repeat(3));
+        assertThat(consume("words --decode")).isEqualTo("\"\"\n");
+    }
+
+    @Test
     void unreachableRegistryLeavesRawBytesAndOneWarning() throws IOException {
         String records = "\0\0\0\0\1first\n\0\0\0\0\1second\nplain\n";
         succeed(records, "produce undecoded --partition 0");
@@ -205,7 +220,10 @@ class SchemasCommandTest {
             serve(source, "broken", 7002, "{");
             serve(source, "taken", 7003, "'float'");
             serve(source, "dependent", 7004, "'bytes'", "taken");
-            source.respond("/config/good", 200, "{\"compatibilityGroup\":\"major\",\"validateFields\":false}");
+            source.respond(
+                    "/config/good",
+                    200,
+                    "{\"compatibilityGroup\":\"major\",\"validateFields\":false,\"compatibilityPolicy\":\"STRICT\"}");
             source.respond("/mode", 200, "{\"mode\":\"READONLY\"}");
             String command = "schemas import " + source.url();
             assertThat(run("", command).err()).contains("HTTP 401", "--source-config");
