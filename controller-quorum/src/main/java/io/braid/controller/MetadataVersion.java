@@ -170,6 +170,9 @@ public final class MetadataVersion {
     /** From this level on, a schema version can be soft-deleted although other schemas refer to it. */
     public static final short FORCED_SCHEMA_DELETION = 16;
 
+    /** From this level on, validation follows the subject name strategy of a topic. */
+    public static final short SUBJECT_STRATEGIES = 16;
+
     /** From this level on, brokers can encrypt the credentials of mirror links. */
     public static final short ENCRYPTED_LINKS = 16;
 

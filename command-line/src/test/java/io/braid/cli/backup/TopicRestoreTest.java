@@ -340,6 +340,23 @@ class TopicRestoreTest {
     }
 
     @Test
+    void restoreIncludesTheSubjectsOfTheTopicsStrategy() throws Exception {
+        TestSchemaTable registry = new TestSchemaTable(node);
+        StoredSchema used = registry.register("ledger-bank.Paid", "paid");
+        StoredSchema other = registry.register("ledger-eu-value", "other");
+        write("ledger", 0, "a");
+        braid(node, "rules set ledger value.subject.name.strategy=TopicRecordNameStrategy");
+        BackupSupport.create(node);
+        braid(node, "topics delete ledger");
+        List.of("ledger-bank.Paid", "ledger-eu-value").forEach(registry::purge);
+
+        braid(node, "topics restore ledger");
+
+        assertThat(registry.table().byId(used.id())).contains(used);
+        assertThat(registry.table().byId(other.id())).isEmpty();
+    }
+
+    @Test
     void restoreKeepsRecordsThatValidationWouldReject() throws Exception {
         write("typed", 0, "no schema");
         braid(node, "rules set typed value.schema.validation=id");

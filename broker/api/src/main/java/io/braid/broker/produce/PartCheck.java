@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.braid.broker.config.RecordPart;
 import io.braid.broker.config.SchemaValidation;
+import io.braid.broker.config.SubjectStrategy;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.ParsedSchema;
@@ -12,6 +13,9 @@ import io.braid.broker.schema.SchemaFormat;
 import io.braid.image.SchemaSubject;
 import io.braid.image.SchemaVersion;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
@@ -35,11 +39,16 @@ final class PartCheck {
 
     private final SchemaCheck batch;
     private final RecordPart part;
+    private final String topic;
     private final String subjectName;
+    private final SubjectStrategy strategy;
     private final boolean payloads;
     private final byte[] headerName;
 
-    /** The last schema that a record selected. It is a version of the subject. */
+    /** The strategy's decisions in this batch, by schema id. Null until the first one. */
+    private Map<Integer, Boolean> admitted;
+
+    /** The last schema that a record selected. The topic accepts it. */
     private long id = NO_ID;
 
     private Uuid guid;
@@ -55,7 +64,9 @@ final class PartCheck {
 
     PartCheck(SchemaCheck batch, String topic, TopicSettings.Schema settings) {
         this.batch = batch;
+        this.topic = topic;
         part = settings.part();
+        strategy = settings.strategy();
         subjectName = settings.subject().orElseGet(() -> part.defaultSubject(topic));
         payloads = settings.validation() == SchemaValidation.PAYLOAD;
         headerName = part == RecordPart.KEY ? KEY_HEADER : VALUE_HEADER;
@@ -69,6 +80,7 @@ final class PartCheck {
         select(NO_ID);
         headerIndex = -1;
         header = null;
+        admitted = null;
     }
 
     boolean isHeader(ByteBuffer in, int at, int length) {
@@ -112,7 +124,7 @@ final class PartCheck {
             return selectId(index, in.getInt(at + 1))
                     && (!payloads || matches(index, in.slice(at + ID_BYTES, length - ID_BYTES), Optional.empty()));
         }
-        return selectPlainJson(index) && matches(index, in.slice(at, length), Optional.empty());
+        return acceptsPlainJson(index, in, at, length);
     }
 
     private boolean acceptsWithHeader(int index, ByteBuffer in, int at, int length) {
@@ -153,25 +165,49 @@ final class PartCheck {
         return rejectUnknown(index, "GUID " + new UUID(high, low));
     }
 
-    private boolean selectPlainJson(int index) {
-        if (plainJson) {
+    /** Accepts any live JSON Schema of the subject, so that a new version does not stop running producers. */
+    private boolean acceptsPlainJson(int index, ByteBuffer in, int at, int length) {
+        if (plainJson && mismatch(in.slice(at, length), Optional.empty()).isEmpty()) {
             return true;
         }
-        Optional<SchemaVersion> latest = batch.table().subject(subjectName).flatMap(SchemaSubject::latest);
-        if (latest.isEmpty()) {
+        Optional<SchemaSubject> subject = batch.table().subject(subjectName);
+        if (subject.flatMap(SchemaSubject::latest).isEmpty()) {
             return reject(
-                    index, "needs a schema, but subject " + subjectName + " has no version; register one", payloads);
+                    index,
+                    strategy == SubjectStrategy.TOPIC_NAME
+                            ? "needs a schema, but subject " + subjectName + " has no version; register one"
+                            : "has no schema id; serialize it with " + strategy.label(),
+                    payloads);
         }
-        String format = batch.table().schemaOf(latest.get()).format();
-        if (!payloads || !format.equals(SchemaFormat.JSON.name())) {
-            return reject(index, "has no schema id; serialize it with a version of subject " + subjectName, false);
+        List<SchemaVersion> versions = payloads ? subject.orElseThrow().versions() : List.of();
+        String newestProblem = null;
+        for (int i = versions.size() - 1; i >= 0 && (newestProblem == null || batch.canContinue()); i--) {
+            SchemaVersion version = versions.get(i);
+            if (!version.deleted() && batch.table().schemaOf(version).format().equals(SchemaFormat.JSON.name())) {
+                select(version.id());
+                Optional<String> problem = mismatch(in.slice(at, length), Optional.empty());
+                if (problem.isEmpty()) {
+                    plainJson = true;
+                    return true;
+                }
+                newestProblem = newestProblem == null || !batch.canContinue() ? problem.get() : newestProblem;
+            }
         }
-        select(latest.get().id());
-        plainJson = true;
-        return true;
+        return newestProblem == null
+                ? reject(index, "has no schema id; serialize it with a version of subject " + subjectName, false)
+                : reject(index, newestProblem, true);
     }
 
     private boolean isVersion(int candidate) {
+        if (strategy == SubjectStrategy.TOPIC_NAME) {
+            return isInSubject(candidate);
+        }
+        admitted = admitted == null ? new HashMap<>() : admitted;
+        return admitted.computeIfAbsent(
+                candidate, key -> isInSubject(key) || strategy.admits(batch.table(), topic, key));
+    }
+
+    private boolean isInSubject(int candidate) {
         Optional<SchemaSubject> subject = batch.table().subject(subjectName);
         return subject.isPresent() && subject.get().hasLiveId(candidate);
     }
@@ -186,22 +222,30 @@ final class PartCheck {
     }
 
     private boolean matches(int index, ByteBuffer payload, Optional<ByteBuffer> headerRest) {
+        Optional<String> problem = mismatch(payload, headerRest);
+        return problem.isEmpty() || reject(index, problem.get(), false);
+    }
+
+    /** Returns the reason why a payload does not match the selected schema. */
+    private Optional<String> mismatch(ByteBuffer payload, Optional<ByteBuffer> headerRest) {
         try {
             if (parsed == null) {
                 parsed = batch.parsed((int) id);
             }
             batch.validate(parsed, payload, headerRest);
-            return true;
+            return Optional.empty();
         } catch (SchemaException e) {
-            return reject(
-                    index,
-                    "does not match schema " + id + " of subject " + subjectName + ": " + e.getMessage(),
-                    plainJson);
+            String source = isInSubject((int) id) ? " of subject " + subjectName : "";
+            return Optional.of("does not match schema " + id + source + ": " + e.getMessage());
         }
     }
 
     private boolean rejectUnknown(int index, String schema) {
-        return reject(index, "has schema " + schema + ", which is not a version of subject " + subjectName, true);
+        String others = strategy == SubjectStrategy.TOPIC_NAME
+                ? "; if the serializer names subjects after records, set " + part.strategyKey() + " on the topic"
+                : " or of a subject of " + strategy.label();
+        return reject(
+                index, "has schema " + schema + ", which is not a version of subject " + subjectName + others, true);
     }
 
     private boolean reject(int index, String problem, boolean mayBeStale) {

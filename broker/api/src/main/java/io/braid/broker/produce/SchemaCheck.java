@@ -143,6 +143,11 @@ public final class SchemaCheck {
         return Optional.ofNullable(result);
     }
 
+    /** Returns whether the batch has time and steps left for another attempt. */
+    boolean canContinue() {
+        return undecided == null && !budget.isExhausted();
+    }
+
     SchemaTable table() {
         return table;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.config.RecordPart;
 import io.braid.broker.config.SchemaValidation;
+import io.braid.broker.config.SubjectStrategy;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.schema.registry.ParsedSchemas;
 import io.braid.image.Configs;
@@ -81,7 +82,8 @@ class SchemaCheckTest {
         var validator =
                 new SchemaValidator(new ParsedSchemas()::get, CompletableFuture::new, () -> nowMs, () -> rejections++);
         var rules = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
-        var parts = List.of(new TopicSettings.Schema(RecordPart.VALUE, Optional.empty(), SchemaValidation.PAYLOAD));
+        var parts = List.of(new TopicSettings.Schema(
+                RecordPart.VALUE, Optional.empty(), SchemaValidation.PAYLOAD, SubjectStrategy.TOPIC_NAME));
         var schemas = new SchemaCheck(validator, table, "t", new TopicRules.Settings(rules, 1, parts, false));
         var topic = new TopicImage(
                 new Uuid(1, 2), "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);

@@ -20,6 +20,9 @@ public enum RecordPart {
     @SuppressWarnings("ImmutableEnumChecker")
     private final ConfigKey<SchemaValidation> validationKey;
 
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final ConfigKey<SubjectStrategy> strategyKey;
+
     RecordPart(String label) {
         this.label = label;
         subjectKey = key(
@@ -39,6 +42,16 @@ public enum RecordPart {
                 "",
                 "The validation of record " + label + "s. With `id`, each " + label + " must name a version of the"
                         + " subject. With `payload`, its data must match the schema.");
+        strategyKey = key(
+                label + ".subject.name.strategy",
+                ConfigType.of(
+                        ConfigType.Wire.STRING,
+                        "one of TopicNameStrategy, RecordNameStrategy, TopicRecordNameStrategy",
+                        text -> SubjectStrategy.named(text).orElseThrow(IllegalArgumentException::new)),
+                SubjectStrategy.TOPIC_NAME.label(),
+                "",
+                "The strategy of the " + label + " serializers. Validation also accepts the subjects `RECORD` with"
+                        + " `RecordNameStrategy`, and `TOPIC-RECORD` with `TopicRecordNameStrategy`.");
     }
 
     /** Returns "key" or "value". */
@@ -52,6 +65,17 @@ public enum RecordPart {
 
     public ConfigKey<SchemaValidation> validationKey() {
         return validationKey;
+    }
+
+    public ConfigKey<SubjectStrategy> strategyKey() {
+        return strategyKey;
+    }
+
+    /** Returns the strategy that the settings of a topic or rule select. */
+    public SubjectStrategy strategy(Map<String, String> settings) {
+        return Optional.ofNullable(settings.get(strategyKey.name()))
+                .flatMap(SubjectStrategy::named)
+                .orElse(SubjectStrategy.TOPIC_NAME);
     }
 
     /** Returns the subject that serializers derive from a topic's name, such as {@code orders-value}. */

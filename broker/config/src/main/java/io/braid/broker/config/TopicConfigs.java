@@ -194,7 +194,10 @@ public final class TopicConfigs {
 
     private TopicSettings.Schema schema(RecordPart part, Map<String, String> overrides, DynamicConfigs dynamic) {
         return new TopicSettings.Schema(
-                part, part.configuredSubject(overrides), effective(part.validationKey(), overrides, dynamic));
+                part,
+                part.configuredSubject(overrides),
+                effective(part.validationKey(), overrides, dynamic),
+                part.strategy(overrides));
     }
 
     private TopicCompaction compaction(Map<String, String> overrides, DynamicConfigs dynamic) {

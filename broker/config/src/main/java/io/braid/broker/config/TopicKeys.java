@@ -189,7 +189,9 @@ public final class TopicKeys {
             RecordPart.KEY.subjectKey(),
             RecordPart.KEY.validationKey(),
             RecordPart.VALUE.subjectKey(),
-            RecordPart.VALUE.validationKey());
+            RecordPart.VALUE.validationKey(),
+            RecordPart.KEY.strategyKey(),
+            RecordPart.VALUE.strategyKey());
 
     /** The keys that Kafka 4.3 rejects: Braid's own, and those of later Kafka releases. */
     public static final Set<String> UNKNOWN_TO_KAFKA = Set.of(
@@ -201,6 +203,8 @@ public final class TopicKeys {
             RecordPart.KEY.validationKey().name(),
             RecordPart.VALUE.subjectKey().name(),
             RecordPart.VALUE.validationKey().name(),
+            RecordPart.KEY.strategyKey().name(),
+            RecordPart.VALUE.strategyKey().name(),
             MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
             "remote.copy.lag.ms",
             "remote.copy.lag.bytes",
@@ -234,7 +238,9 @@ public final class TopicKeys {
                     RecordPart.KEY.subjectKey(),
                     RecordPart.KEY.validationKey(),
                     RecordPart.VALUE.subjectKey(),
-                    RecordPart.VALUE.validationKey())
+                    RecordPart.VALUE.validationKey(),
+                    RecordPart.KEY.strategyKey(),
+                    RecordPart.VALUE.strategyKey())
             .section("Reads by key", "These keys are listed only where they are set.", KEY_INDEX, KEY_PARTITIONER)
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)

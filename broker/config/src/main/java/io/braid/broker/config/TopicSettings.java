@@ -45,5 +45,6 @@ public record TopicSettings(
         Schema valueSchema) {
 
     /** The schema settings for keys or for values. An empty subject selects the topic's default subject. */
-    public record Schema(RecordPart part, Optional<String> subject, SchemaValidation validation) {}
+    public record Schema(
+            RecordPart part, Optional<String> subject, SchemaValidation validation, SubjectStrategy strategy) {}
 }

@@ -2,6 +2,7 @@ package io.braid.broker.archive.online;
 
 import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.SubjectStrategy;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.SchemaChange;
@@ -13,9 +14,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Restores the permanently deleted schemas of a restore's topics, so that consumers can decode the records. Blocks. */
@@ -40,11 +44,23 @@ record SchemaRestore(RestoreNode node, TopicSelection selection) {
 
     private Set<String> subjects() {
         Set<String> subjects = new HashSet<>();
-        selection.sources().filter(source -> !selection.skips(source)).forEach(source -> Stream.of(RecordPart.values())
-                .map(part -> part.configuredSubject(selection.saved().settings(source))
-                        .orElseGet(() -> part.defaultSubject(source.name())))
-                .filter(name -> selection.saved().schemas().subject(name).isPresent())
-                .forEach(subjects::add));
+        NavigableSet<String> ofRecords = selection.saved().schemas().subjects().stream()
+                .map(SchemaSubject::name)
+                .filter(name -> !SubjectStrategy.isTopicSubject(name))
+                .collect(Collectors.toCollection(TreeSet::new));
+        selection.sources().filter(source -> !selection.skips(source)).forEach(source -> {
+            Map<String, String> settings = selection.saved().settings(source);
+            for (RecordPart part : RecordPart.values()) {
+                String own = part.configuredSubject(settings).orElseGet(() -> part.defaultSubject(source.name()));
+                selection.saved().schemas().subject(own).ifPresent(subject -> subjects.add(own));
+                if (part.strategy(settings) != SubjectStrategy.TOPIC_NAME) {
+                    String prefix = part.strategy(settings) == SubjectStrategy.RECORD_NAME ? "" : source.name() + "-";
+                    Set<String> used = ofRecords.subSet(prefix, prefix + Character.MAX_VALUE);
+                    subjects.addAll(used);
+                    used.clear(); // later topics need not add them again
+                }
+            }
+        });
         return subjects;
     }
 

@@ -14,6 +14,7 @@ import io.braid.broker.schema.registry.Subjects;
 import io.braid.image.ClusterImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,12 +33,17 @@ final class RecordEncoder {
     private static final int MAX_SECONDS = 5;
 
     private final Call call;
+    private final RecordSchemas schemas;
+    /** The parts whose schema the topic selects, not the request. */
+    private final Set<RecordPart> implicit = EnumSet.noneOf(RecordPart.class);
+
     private final Map<RecordPart, SchemaEncoder> encoders = new EnumMap<>(RecordPart.class);
     private long encodedBytes;
     private long spentNs;
 
-    private RecordEncoder(Call call) {
+    private RecordEncoder(Call call, RecordSchemas schemas) {
         this.call = call;
+        this.schemas = schemas;
     }
 
     /** Resolves the schemas. Catches up before it reports a missing one, which may have just been registered. */
@@ -66,10 +72,10 @@ final class RecordEncoder {
     }
 
     private static RecordEncoder resolve(Call call, RecordSchemas schemas) {
-        RecordEncoder encoder = new RecordEncoder(call);
+        RecordEncoder encoder = new RecordEncoder(call, schemas);
         for (RecordPart part : RecordPart.values()) {
             try {
-                encoder.add(part, schemas);
+                encoder.add(part);
             } catch (IllegalArgumentException | SchemaException e) {
                 throw HttpError.invalid(part.label() + "Schema: " + e.getMessage());
             } catch (RegistryException e) {
@@ -84,7 +90,7 @@ final class RecordEncoder {
         return encoder;
     }
 
-    private void add(RecordPart part, RecordSchemas schemas) throws SchemaException {
+    private void add(RecordPart part) throws SchemaException {
         ClusterImage image = schemas.cluster().image();
         String topic = call.path("topic");
         Optional<String> message = call.query().text(part.label() + "Message");
@@ -94,6 +100,9 @@ final class RecordEncoder {
                 : SchemaSelector.parse(choice.get())
                         .map(selector ->
                                 idOf(selector, part.defaultSubject(topic), image, schemas.access(call, image)));
+        if (choice.isEmpty()) {
+            implicit.add(part);
+        }
         if (id.isPresent()) {
             encoders.put(
                     part,
@@ -118,6 +127,39 @@ final class RecordEncoder {
         return selector.id();
     }
 
+    /** Falls back to earlier versions if the request names no schema, so that a new version does not stop running clients. */
+    private byte[] encodeWithAnyVersion(RecordPart part, byte[] json, long startNs) throws SchemaException {
+        try {
+            return encoders.get(part).encode(json);
+        } catch (SchemaException latest) {
+            ClusterImage image = schemas.cluster().image();
+            List<Integer> earlier =
+                    implicit.contains(part) ? RecordSchemas.earlierIds(image, call.path("topic"), part) : List.of();
+            for (int id : earlier) {
+                checkLimits(spentNs + call.client().runtime().nowNs() - startNs);
+                try {
+                    return new SchemaEncoder(id, schemas.registry().parsed().get(image.schemas(), id), Optional.empty())
+                            .encode(json);
+                } catch (SchemaException e) {
+                    latest.addSuppressed(e);
+                }
+            }
+            throw latest;
+        }
+    }
+
+    private void checkLimits(long totalNs) {
+        if (encodedBytes > HttpLimits.MAX_BODY_BYTES || totalNs > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
+            throw HttpError.of(
+                    Errors.MESSAGE_TOO_LARGE,
+                    String.format(
+                            Locale.ROOT,
+                            "encoding the records needs more than %d bytes or %d s; send fewer in one request",
+                            HttpLimits.MAX_BODY_BYTES,
+                            MAX_SECONDS));
+        }
+    }
+
     /** Encodes a key or value, unless a header names its schema. {@code path} names the record in errors. */
     byte[] encode(RecordPart part, byte[] json, List<Header> headers, String path) {
         SchemaEncoder encoder = encoders.get(part);
@@ -128,18 +170,10 @@ final class RecordEncoder {
         }
         long startNs = call.client().runtime().nowNs();
         try {
-            byte[] encoded = encoder.encode(json);
+            byte[] encoded = encodeWithAnyVersion(part, json, startNs);
             encodedBytes += encoded.length; // default values can make the result larger than the JSON
             spentNs += call.client().runtime().nowNs() - startNs;
-            if (encodedBytes > HttpLimits.MAX_BODY_BYTES || spentNs > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
-                throw HttpError.of(
-                        Errors.MESSAGE_TOO_LARGE,
-                        String.format(
-                                Locale.ROOT,
-                                "encoding the records needs more than %d bytes or %d s; send fewer in one request",
-                                HttpLimits.MAX_BODY_BYTES,
-                                MAX_SECONDS));
-            }
+            checkLimits(spentNs);
             return encoded;
         } catch (SchemaException e) {
             throw HttpError.of(

@@ -12,12 +12,15 @@ import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.schema.SchemaRegistry;
 import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.schema.registry.SubjectAccess;
+import io.braid.broker.schema.registry.Subjects;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.SchemaSubject;
+import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +72,15 @@ public record RecordSchemas(Cluster cluster, Registry registry, Optional<SchemaR
                 .filter(schema ->
                         validation == SchemaValidation.ID || !schema.format().equals(SchemaFormat.JSON.name()))
                 .map(StoredSchema::id);
+    }
+
+    /** Returns the ids of the versions before a topic's latest schema, newest first. */
+    static List<Integer> earlierIds(ClusterImage image, String topic, RecordPart part) {
+        return Subjects.versions(image.schemas(), Subjects.resolve(image, part.defaultSubject(topic)), false).stream()
+                .sorted(SchemaVersion.ORDER.reversed())
+                .skip(1)
+                .map(SchemaVersion::id)
+                .toList();
     }
 
     SubjectAccess access(Call call, ClusterImage image) {

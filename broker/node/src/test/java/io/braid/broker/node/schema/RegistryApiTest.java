@@ -145,6 +145,8 @@ class RegistryApiTest {
             42203 | PUT    | /config                   | {'compatibilityLevel': 'NONE'}
             42204 | PUT    | /mode                     | {'mode': 'x'}
             42205 | PUT    | /config/none              | {'alias': 'x'}
+            42205 | PUT    | /config/none              | {'compatibility': 'FULL', 'compatibilityPolicy': 'LENIENT'}
+            42205 | PUT    | /config/none              | {'normalize': true, 'validateFields': true}
             400   | POST   | /subjects/none/versions   | {
             400   | GET    | /subjects?limit=x         | ``
             404   | GET    | /schemas/x                | ``
@@ -152,6 +154,51 @@ class RegistryApiTest {
             """)
     void errorsHaveNumericCodes(int code, String method, String path, String body) throws Exception {
         admin.fails(code, method, path, body);
+    }
+
+    @Test
+    void policyThatTheRegistryAppliesIsAccepted() throws Exception {
+        admin.ok("PUT", "/config/policy", "{'compatibility': 'FULL', 'validateFields': false}");
+        admin.ok("PUT", "/config/policy", "{'compatibilityPolicy': 'STRICT'}");
+        assertThat(admin.get("/config/policy").get("compatibilityLevel").asText())
+                .isEqualTo("FULL");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+            301 | AVRO     | {'a':{'name':1,'type':2},'b':1,'type':'int'} | {'type':'int','b':1,'a':{'type':2,'name':1}}
+            401 | JSON     | {'maximum':2000.0,'type':'number'}           | {'type':'number','maximum':2e3}
+            501 | PROTOBUF | message M { optional M b = 2; optional M a = 1; } | message M { optional M a = 1; optional M b = 2; }
+            """)
+    void importedSchemaIsFoundByTheTextOfItsProducers(int id, String format, String exported, String sent)
+            throws Exception {
+        String type = "'schemaType': '" + format + "'";
+        String subject = "reformatted" + id;
+        admin.ok("PUT", "/mode/" + subject, "{'mode': 'IMPORT'}");
+        JsonNode imported = admin.register(subject, with(schema(exported), type + ", 'id': " + id));
+        admin.ok("DELETE", "/mode/" + subject, "");
+
+        assertThat(admin.ok("POST", "/subjects/" + subject, with(schema(sent), type)))
+                .isEqualTo(imported);
+        assertThat(admin.register(subject, with(schema(sent), type))).isEqualTo(imported);
+        admin.fails(40403, "POST", "/subjects/" + subject, with(schema(sent.replace('2', '3')), type));
+
+        // The order still matters for a schema that was registered here.
+        admin.register("local" + id, with(schema(exported.replace('2', '3')), type));
+        admin.fails(40403, "POST", "/subjects/local" + id, with(schema(sent.replace('2', '3')), type));
+    }
+
+    @Test
+    void recordNameStrategyRequiresPermissionToReadAllSubjects() throws Exception {
+        String body = "{'settings': {'value.subject.name.strategy': 'RecordNameStrategy'}}";
+        assertThat(shop.send("PATCH", "/v1/rules/shop.events.*", body).text())
+                .contains("DESCRIBE permission on all topics");
+        shop.ok("PATCH", "/v1/rules/shop.events.*", body.replace("Record", "TopicRecord"));
+        admin.ok("PATCH", "/v1/rules/shop.events.*", body);
     }
 
     @Test

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes to validated topics of the source node. Topics with the prefix {@code devices.} share a JSON Schema. */
 @Timeout(120)
@@ -152,6 +153,75 @@ class SchemaValidationTest extends MirrorFixture {
                 .isEqualTo("record 1 of the batch: the value does not match schema " + telemetry
                         + " of subject telemetry: field celsius: string found, number expected");
         assertThat(http.get("/metrics").text()).containsPattern("braid_schema_rejected_batches_total [1-9]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"id", "payload"})
+    void strategyAddsTheSubjectsOfRecordTypes(String level) throws Exception {
+        String topic = "my-ledger." + level;
+        String event = "{'type':'record','name':'bank.@','fields':[{'name':'amount','type':'int'}]}";
+        int deposited = register(topic + "-bank.Deposited", "AVRO", event.replace("@", "Deposited"));
+        SimpleRecord[] records = Stream.of(
+                        deposited,
+                        register(topic + "-fee-charged", "JSON", "{'title':'fee-charged'}"),
+                        register("bank.Withdrawn", "AVRO", event.replace("@", "Withdrawn")),
+                        register(topic + "-eu-bank.Closed", "AVRO", event.replace("@", "Closed")),
+                        register(topic + "-key", "AVRO", event.replace("@", "Key")),
+                        register(topic + "-value", "AVRO", event.replace("@", "Own")))
+                .map(id -> record(withId(id, "2")))
+                .toArray(SimpleRecord[]::new);
+        createAtSource(topic, 1, Map.of(VALIDATION, level));
+        String rule = "/v1/rules/" + topic + "*";
+        assertThat(rejected(produce(topic, records))).containsExactly(0, 1, 2, 3, 4);
+        assertThat(produce(topic, records).errorMessage()).contains("set value.subject.name.strategy");
+
+        ok(
+                "PATCH",
+                rule,
+                "{'settings': {'value.subject.name.strategy': 'io.confluent.kafka.serializers.subject.RecordNameStrategy'}}");
+        assertThat(rejected(produce(topic, records))).containsExactly(0, 1, 3, 4);
+
+        ok("PATCH", rule, "{'settings': {'value.subject.name.strategy': 'TopicRecordNameStrategy'}}");
+        assertThat(rejected(produce(topic, records))).containsExactly(2, 3, 4);
+        assertThat(produce(topic, records[0], records[1], records[0]).errorCode())
+                .isZero();
+        assertThat(produce(topic, record(withId(deposited, ""))).recordErrors()).hasSize(level.equals("id") ? 0 : 1);
+        ok("DELETE", "/subjects/" + topic + "-bank.Deposited", "");
+        assertThat(rejected(produce(topic, records))).containsExactly(0, 2, 3, 4);
+    }
+
+    @Test
+    void plainJsonOfAnEarlierVersionIsValidUntilThatVersionIsDeleted() throws Exception {
+        createAtSource("evolving", 1, Map.of(VALIDATION, "payload"));
+        register("evolving-value", "JSON", "{'properties':{'celsius':{'type':'number'}},'additionalProperties':false}");
+        int latest = register(
+                "evolving-value",
+                "JSON",
+                "{'properties':{'celsius':{'type':'number'},'unit':{'default':'C'}},'required':['unit']}");
+        SimpleRecord[] records = Stream.of(VALID, "{\"unit\":\"F\"}", VALID, INVALID)
+                .map(json -> record(bytes(json)))
+                .toArray(SimpleRecord[]::new);
+
+        assertThat(rejected(produce("evolving", records))).containsExactly(3);
+        assertThat(produce("evolving", records).errorMessage()).contains("schema " + latest);
+        ok("DELETE", "/subjects/evolving-value/versions/1", "");
+        assertThat(rejected(produce("evolving", records))).containsExactly(0, 2, 3);
+    }
+
+    @Test
+    void httpEncodesWithAnEarlierVersionUnlessTheRequestNamesOne() throws Exception {
+        createAtSource("shrinking", 1, Map.of(VALIDATION, "id"));
+        register("shrinking-value", "AVRO", "{'type':'record','name':'R','fields':[{'name':'old','type':'int'}]}");
+        register("shrinking-value", "AVRO", "{'type':'record','name':'R','fields':[]}");
+        String path = "/v1/topics/shrinking/records";
+
+        ok("POST", path, "{'value': {'old': 7}}");
+
+        assertThat(http.get(path + "?from=last:1&decode=true").text()).contains("old");
+        assertThat(http.post(path + "?valueSchema=latest", "{'value': {'old': 7}}")
+                        .status())
+                .isEqualTo(400);
+        assertThat(http.post(path, "{'value': {'other': 7}}").status()).isEqualTo(400);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.braid.broker.schema.registry;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RecordPart;
+import io.braid.broker.config.SubjectStrategy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ResourceName;
 import io.braid.image.SchemaVersion;
@@ -57,7 +58,15 @@ public final class SubjectAccess {
      * administrator may do so. Never blocks.
      */
     public static Optional<ApiError> deniedSetting(Authorizer authorizer, Caller caller, String key, String value) {
-        return subjectsIn(Collections.singletonMap(key, value))
+        Map<String, String> setting = Collections.singletonMap(key, value);
+        // Rejections would reveal the fields of other users' schemas.
+        if (Stream.of(RecordPart.values()).anyMatch(part -> part.strategy(setting) == SubjectStrategy.RECORD_NAME)
+                && !authorizer.allowsOnPrefix(caller, AclOperation.DESCRIBE, ResourceType.TOPIC, "")) {
+            return Optional.of(new ApiError(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "Setting %s=%s requires DESCRIBE permission on all topics.".formatted(key, value)));
+        }
+        return subjectsIn(setting)
                 .filter(subject -> !authorizer.allowsOnTopic(caller, AclOperation.ALTER_CONFIGS, topicOf(subject)))
                 .findFirst()
                 .map(subject -> new ApiError(
