@@ -7,6 +7,7 @@ import io.braid.image.CreationStamps;
 import io.braid.image.DeadLetterOwner;
 import io.braid.image.MetadataRecord;
 import io.braid.image.RetentionPause;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import java.util.ArrayList;
@@ -57,6 +58,9 @@ final class ConfigDecisions {
                     .or(() -> checkSize(change, after, image))
                     .or(() -> checkAppended(change, after, image))
                     .or(() -> topic.flatMap(changed -> checkViews(changed, after, image)))
+                    .or(() -> topic.filter(changed -> !changed.isMirrored())
+                            .flatMap(changed -> StreamSettings.firstDifference(before, after))
+                            .map(key -> key + " can be set only when a topic is created; keep its value"))
                     .or(() -> topic.flatMap(changed -> PlacementEpochs.check(changed, after)));
             if (problem.isPresent()) {
                 items.add(failed(name, Errors.INVALID_CONFIG, problem.get()));

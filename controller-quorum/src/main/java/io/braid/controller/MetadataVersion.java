@@ -149,6 +149,9 @@ public final class MetadataVersion {
     /** From this level on, topics can have a key index, whose files a snapshot copy includes. */
     public static final short KEY_INDEX = 16;
 
+    /** From this level on, batches can change the state of a stream, which older replicas would ignore. */
+    public static final short STREAM_STATE = 16;
+
     /** From this level on, the metadata records when partitions were created, and groups and wide queues store when they started. */
     public static final short GROUP_STARTS = 16;
 

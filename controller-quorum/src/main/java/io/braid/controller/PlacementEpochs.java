@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.controller.CommandResult.Item;
 import io.braid.image.Configs;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
@@ -37,7 +38,15 @@ final class PlacementEpochs {
                         + ", because clients cannot write to views or internal topics");
     }
 
+    /** Rejects added partitions if they would move keys or split a stream. */
     static Optional<Item> rejectGrowth(TopicImage topic) {
+        if (StreamSettings.isStream(topic)) {
+            return Optional.of(Item.failed(
+                    topic.name(),
+                    topic.id(),
+                    Errors.INVALID_PARTITIONS,
+                    "the topic " + topic.name() + " is a stream, which has exactly one partition"));
+        }
         KeyPartitioner partitioner = topic.keyPlacement().partitioner();
         return partitioner == KeyPartitioner.NONE
                 ? Optional.empty()

@@ -1,6 +1,7 @@
 package io.braid.controller;
 
 import io.braid.image.RetentionPause;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.Set;
@@ -31,6 +32,12 @@ final class SettingLevels {
         }
         if (key.startsWith("key.schema.") || key.startsWith("value.schema.")) {
             return MetadataVersion.SCHEMAS;
+        }
+        if (StreamSettings.KEYS.contains(key)) {
+            return MetadataVersion.STREAM_STATE;
+        }
+        if (key.endsWith(".subject.name.strategy")) {
+            return MetadataVersion.SUBJECT_STRATEGIES;
         }
         if (key.equals("key.index")) {
             return MetadataVersion.KEY_INDEX;

@@ -12,6 +12,7 @@ import io.braid.image.PoolClass;
 import io.braid.image.PoolImage;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicLimits;
 import io.braid.image.TopicMirror;
@@ -341,6 +342,12 @@ final class TopicCreation {
                     Errors.INVALID_PARTITIONS,
                     "Number of partitions was set to an invalid value: " + topic.partitionCount()
                             + " is not between 1 and " + Limits.MAX_PARTITIONS));
+        }
+        if (topic.partitionCount() > 1 && StreamSettings.KEYS.stream().anyMatch(topic.configs()::containsKey)) {
+            return Optional.of(failed(
+                    topic,
+                    Errors.INVALID_PARTITIONS,
+                    "a topic with stream.* configs needs 1 partition, not " + topic.partitionCount()));
         }
         if (topic.replicationFactor() == 0 || topic.replicationFactor() < -1) {
             return Optional.of(

@@ -2,6 +2,7 @@ package io.braid.log;
 
 import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.StreamState;
 import io.braid.log.table.TransactionTable;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,6 +23,8 @@ final class DeletedTopic {
 
     /** The state of the partitions that have copies. */
     private final Map<Integer, CopyState> copies = new HashMap<>();
+
+    private final Map<Integer, StreamState> streams = new HashMap<>();
 
     private DeletedTopic(long idMsb, long idLsb) {
         this.idMsb = idMsb;
@@ -45,6 +48,9 @@ final class DeletedTopic {
         tables.transactions.save(row).ifPresent(any -> transactions.put(tables.partitions.partition(row), any));
         if (!tables.partitions.copy(row).isNone()) {
             copies.put(tables.partitions.partition(row), tables.partitions.copy(row));
+        }
+        if (!tables.partitions.stream(row).isNone()) {
+            streams.put(tables.partitions.partition(row), tables.partitions.stream(row));
         }
         int count = size;
         add(0);
@@ -81,6 +87,7 @@ final class DeletedTopic {
             tables.partitions.addBytes(row, fields[i + 3] - tables.partitions.sizeBytes(row));
             tables.partitions.setNewest(row, (int) (fields[i + 4] >> 32), (int) fields[i + 4]);
             tables.partitions.setCopy(row, copies.getOrDefault((int) fields[i], CopyState.NONE));
+            tables.partitions.setStream(row, streams.getOrDefault((int) fields[i], StreamState.NONE));
             TransactionTable.SavedPartition any = transactions.get((int) fields[i]);
             if (any != null) {
                 tables.transactions.restore(row, any);

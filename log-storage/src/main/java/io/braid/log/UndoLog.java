@@ -2,7 +2,9 @@ package io.braid.log;
 
 import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +18,9 @@ import java.util.Map;
 final class UndoLog {
     /** The maximum number of records; they take 7 MB. */
     static final int MAX_ENTRIES = 1 << 16;
+
+    /** The limit for the earlier states of streams, which share most of their estimated memory. */
+    private static final long MAX_STREAM_BYTES = 8 << 20;
 
     private static final int INITIAL_ENTRIES = 16;
 
@@ -75,12 +80,19 @@ final class UndoLog {
     /** Deleted topics by the LSN of their deletion. */
     private final Map<Long, DeletedTopic> deleted = new HashMap<>();
 
+    /** The earlier states of streams, by the LSN of the entry that may have changed them. */
+    private final Map<Long, StreamState> streams = new HashMap<>();
+
+    private long streamBytes;
+
     /** Removes all records and sets the LSN of the next entry. */
     void clear(long lsn) {
         first = next;
         droppedLsn = NONE;
         nextLsn = lsn;
         deleted.clear();
+        streams.clear();
+        streamBytes = 0;
     }
 
     /** Drops the records below {@code lsn}, which can no longer be undone. */
@@ -110,6 +122,9 @@ final class UndoLog {
         key(at, tables, row);
         ring[at + NEWEST] =
                 DeletedTopic.pack(tables.partitions.newestSegment(row), tables.partitions.newestActiveRow(row));
+        if (StreamChange.isFlagged(batches, batch)) {
+            saveStream(lsn, tables.partitions.stream(row));
+        }
         ring[at + PRODUCER_ID] = producerId;
         ring[at + PRODUCER_EPOCH] = producer == NONE
                 ? NO_PRODUCER
@@ -134,6 +149,26 @@ final class UndoLog {
         ring[at + TIMESTAMP] = copy.lastTimestampMs();
         ring[at + SYNCED] = copy.syncedMs();
         ring[at + FAULT] = copy.fault();
+        if (!tables.partitions.stream(row).isNone()) {
+            saveStream(lsn, tables.partitions.stream(row));
+        }
+    }
+
+    private void saveStream(long lsn, StreamState state) {
+        streams.put(lsn, state);
+        streamBytes += state.heapBytes();
+        while (streamBytes > MAX_STREAM_BYTES) {
+            removeFirst();
+        }
+    }
+
+    private StreamState takeStream(long lsn, StreamState ifAbsent) {
+        StreamState saved = streams.isEmpty() ? null : streams.remove(lsn);
+        if (saved == null) {
+            return ifAbsent;
+        }
+        streamBytes -= saved.heapBytes();
+        return saved;
     }
 
     /** Records a log start entry that is about to be applied. */
@@ -191,6 +226,7 @@ final class UndoLog {
             deleted.remove(lsn(first));
         }
         droppedLsn = lsn(first);
+        takeStream(droppedLsn, StreamState.NONE);
         first++;
     }
 
@@ -233,11 +269,13 @@ final class UndoLog {
             case BATCH -> {
                 int row = undoSize(at, tables);
                 undoProducer(at, tables, row);
+                tables.partitions.setStream(row, takeStream(ring[at + LSN], tables.partitions.stream(row)));
                 undoAppend(at, tables, row);
             }
             case COPY -> {
                 int row = undoSize(at, tables);
                 tables.partitions.setCopy(row, copyAt(at));
+                tables.partitions.setStream(row, takeStream(ring[at + LSN], StreamState.NONE));
                 undoAppend(at, tables, row);
             }
             case LOG_START -> tables.partitions.setLogStartOffset(undoSize(at, tables), ring[at + LOG_START]);

@@ -43,6 +43,7 @@ import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.broker.shard.ShardServices;
+import io.braid.broker.shard.StreamExpiry;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.tls.ClusterTls;
@@ -278,6 +279,9 @@ record BrokerComponents(
         if (balanceIntervalMs > 0) {
             list.add(new PreferredLeaderHandover(
                     node.id(), balanceIntervalMs, node.metadata(), node.shards(), node.runtime()::nowNs));
+        }
+        if (node.config().topics().deleteEnabled()) {
+            list.add(new StreamExpiry(node.id(), node.metadata(), node.shards()));
         }
         list.add(new EmptyTopics(
                 node.id(),

@@ -10,6 +10,7 @@ import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -204,6 +205,9 @@ final class EntryReplay {
             } else if (toTables) {
                 reportOffsetsLost(row, lsn, segment, BatchHeader.baseOffset(buffer, batch), scanner.entryPosition());
                 tables.onBatch(row, buffer, batch);
+                if (StreamChange.isFlagged(buffer, batch)) {
+                    context.onCopies();
+                }
             }
             if (!segment.isSealed() && row >= 0) {
                 long position = scanner.entryPosition() + (batch - header);

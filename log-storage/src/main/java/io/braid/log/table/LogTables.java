@@ -5,6 +5,7 @@ import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.StateRuns;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -43,12 +44,12 @@ public final class LogTables implements AutoCloseable {
     /** The number of entries in the runs that belong to topics deleted since. */
     private long deletedEntries;
 
-    private Changes flushing = new Changes(0, 0, 0);
+    private Changes flushing = new Changes(0, 0, 0, 0);
     private Changes flushed = flushing;
     private boolean closed;
 
     /** The counters of changes at one moment. */
-    private record Changes(long partitions, long producers, long aborts) {}
+    private record Changes(long partitions, long producers, long aborts, long streamBytes) {}
 
     /**
      * Creates empty tables.
@@ -107,6 +108,7 @@ public final class LogTables implements AutoCloseable {
         return (long) partitions.cachedRows() * partitions.rowBytes()
                 + (long) producers.cachedRows() * ProducerRow.BYTES
                 + (long) loader.deletedTopics() * OTHER_CHANGE_BYTES
+                + partitions.cachedStreamBytes()
                 + transactions.cachedBytes();
     }
 
@@ -114,6 +116,7 @@ public final class LogTables implements AutoCloseable {
     public long unflushedBytes() {
         return (partitions.changes() - flushed.partitions()) * partitions.rowBytes()
                 + (producers.changes() - flushed.producers()) * ProducerRow.BYTES
+                + (partitions.changedStreamBytes() - flushed.streamBytes())
                 + (transactions.aborts() - flushed.aborts() + loader.deletedTopics()) * OTHER_CHANGE_BYTES;
     }
 
@@ -131,7 +134,8 @@ public final class LogTables implements AutoCloseable {
         TableSnapshot snapshot = snapshot();
         Generations now = partitions.generations();
         partitions.generations(new Generations(now.current() + 1, now.stored(), now.storedBelowSegment()));
-        flushing = new Changes(partitions.changes(), producers.changes(), transactions.aborts());
+        flushing = new Changes(
+                partitions.changes(), producers.changes(), transactions.aborts(), partitions.changedStreamBytes());
         return new TableFlush(
                 snapshot, firstUnindexedSegment, budget, flushing.producers() - flushed.producers(), deletedEntries);
     }
@@ -250,6 +254,9 @@ public final class LogTables implements AutoCloseable {
     private void extend(int row, ByteBuffer buffer, int at) {
         partitions.setNextOffset(row, BatchHeader.lastOffset(buffer, at) + 1);
         partitions.addBytes(row, BatchHeader.sizeInBytes(buffer, at));
+        if (StreamChange.isFlagged(buffer, at)) {
+            partitions.setStream(row, partitions.stream(row).after(buffer, at));
+        }
     }
 
     /**
@@ -281,6 +288,10 @@ public final class LogTables implements AutoCloseable {
      * @param lsn the entry's LSN if it may be undone, otherwise {@link TransactionTable#SETTLED}
      */
     public void onCopyNote(int row, long note, long lsn) {
+        if (CopyNote.usedUntilMs(note) > 0) {
+            partitions.setStream(row, partitions.stream(row).usedUntil(CopyNote.usedUntilMs(note)));
+            return;
+        }
         partitions.setCopy(row, partitions.copy(row).withNote(note));
         if ((note & CopyNote.DROP_TRANSACTION) != 0) {
             transactions.dropOldest(row, partitions.nextOffset(row), lsn);

@@ -34,7 +34,8 @@ final class PartitionRow {
 
     private PartitionRow() {}
 
-    static PartitionState state(RowView rows, int row, long firstOpenOffset, AbortedRanges aborted, CopyState copy) {
+    static PartitionState state(
+            RowView rows, int row, long firstOpenOffset, AbortedRanges aborted, CopyState copy, StreamState stream) {
         return new PartitionState(
                 rows.getLong(row, ID_MSB),
                 rows.getLong(row, ID_LSB),
@@ -46,6 +47,7 @@ final class PartitionRow {
                 rows.getInt(row, NEWEST_ACTIVE_ROW),
                 firstOpenOffset,
                 aborted,
-                copy);
+                copy,
+                stream);
     }
 }

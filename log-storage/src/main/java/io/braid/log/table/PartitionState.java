@@ -22,7 +22,8 @@ public record PartitionState(
         int newestActiveRow,
         long firstOpenOffset,
         AbortedRanges aborted,
-        CopyState copy) {
+        CopyState copy,
+        StreamState stream) {
 
     @FunctionalInterface
     public interface Visitor {

@@ -42,6 +42,7 @@ public final class PartitionTable {
 
     private final RowChunks rows = new RowChunks(PartitionRow.BYTES);
     private final CopyRows copies = new CopyRows();
+    private final StreamRows streams = new StreamRows();
     private final BitSet used = new BitSet();
 
     /** The rows that were looked up since eviction last visited them. */
@@ -60,6 +61,7 @@ public final class PartitionTable {
     private int size;
     private int cachedRows;
     private long changes;
+    private long changedStreamBytes;
     private boolean startsMoved;
     private int limit;
 
@@ -124,7 +126,7 @@ public final class PartitionTable {
             throw new IllegalArgumentException("partition=" + partition);
         }
         int row = cache(new PartitionState(
-                idMsb, idLsb, partition, 0, 0, 0, NONE, NONE, 0, AbortedRanges.NONE, CopyState.NONE));
+                idMsb, idLsb, partition, 0, 0, 0, NONE, NONE, 0, AbortedRanges.NONE, CopyState.NONE, StreamState.NONE));
         hasAllProducers(row, true);
         onChanged(row);
         size++;
@@ -145,6 +147,7 @@ public final class PartitionTable {
         rows.setInt(row, PRODUCERS, NONE);
         rows.setInt(row, GENERATION, Generations.LOADED);
         copies.set(row, state.copy());
+        streams.set(row, state.stream());
         hasAllProducers(row, false);
         link(row);
         return row;
@@ -185,6 +188,7 @@ public final class PartitionTable {
         byPartition.remove(row);
         rows.setInt(row, PARTITION, NONE);
         copies.set(row, CopyState.NONE);
+        streams.set(row, StreamState.NONE);
         used.clear(row);
         firstFree = Math.min(firstFree, row);
         cachedRows--;
@@ -210,6 +214,7 @@ public final class PartitionTable {
         int to = allocate();
         int partition = partition(row);
         copies.set(to, copies.get(row));
+        streams.set(to, streams.get(row));
         evict(row);
         rows.copy(rows, row, to);
         rows.setInt(to, PARTITION, partition);
@@ -225,6 +230,7 @@ public final class PartitionTable {
         limit = used.length();
         rows.truncate(limit);
         copies.truncate(limit);
+        streams.truncate(limit);
         byPartition = new LinearHash(new PartitionLinks(), 1);
         byTopic = new LinearHash(new TopicLinks(), 4);
         forEachCached(this::link);
@@ -247,6 +253,7 @@ public final class PartitionTable {
         if (rows.getInt(row, GENERATION) != generations.current()) {
             rows.setInt(row, GENERATION, generations.current());
             changes++;
+            changedStreamBytes += streams.get(row).heapBytes();
         }
     }
 
@@ -345,6 +352,25 @@ public final class PartitionTable {
     public void setCopy(int row, CopyState state) {
         onChanged(row);
         copies.set(row, state);
+    }
+
+    public StreamState stream(int row) {
+        return streams.get(row);
+    }
+
+    public void setStream(int row, StreamState state) {
+        onChanged(row);
+        changedStreamBytes += Math.max(0, state.heapBytes() - streams.get(row).heapBytes());
+        streams.set(row, state);
+    }
+
+    public long cachedStreamBytes() {
+        return streams.heapBytes();
+    }
+
+    /** Like {@link #changes}, for the memory of the rows' stream states. */
+    long changedStreamBytes() {
+        return changedStreamBytes;
     }
 
     /** Returns whether any partition that was ever cached had a copy's state. */
@@ -452,7 +478,8 @@ public final class PartitionTable {
      */
     public boolean allOfTopicMatch(long idMsb, long idLsb, Predicate<PartitionState> test) {
         for (int row = firstOfTopic(idMsb, idLsb); row != NONE; row = rows.getInt(row, TOPIC_NEXT)) {
-            if (!test.test(PartitionRow.state(rows.view(), row, nextOffset(row), AbortedRanges.NONE, copy(row)))) {
+            if (!test.test(PartitionRow.state(
+                    rows.view(), row, nextOffset(row), AbortedRanges.NONE, copy(row), stream(row)))) {
                 return false;
             }
         }
@@ -477,12 +504,22 @@ public final class PartitionTable {
      */
     public PartitionTableSnapshot snapshot() {
         return new PartitionTableSnapshot(
-                rows.snapshot(), copies.snapshot(), byPartition.snapshot(), size, cachedRows, limit);
+                rows.snapshot(),
+                copies.snapshot(),
+                streams.snapshot(),
+                byPartition.snapshot(),
+                size,
+                cachedRows,
+                limit);
     }
 
     /** Returns the exact heap size of this table's arrays. */
     public long heapBytes() {
-        return rows.heapBytes() + copies.heapBytes() + byPartition.heapBytes() + byTopic.heapBytes();
+        return rows.heapBytes()
+                + copies.heapBytes()
+                + streams.heapBytes()
+                + byPartition.heapBytes()
+                + byTopic.heapBytes();
     }
 
     static int hash(long idMsb, long idLsb, int partition) {

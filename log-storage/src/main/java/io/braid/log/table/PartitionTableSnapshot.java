@@ -7,6 +7,7 @@ import java.util.function.IntConsumer;
 public final class PartitionTableSnapshot {
     private final RowView rows;
     private final CopyRows.Snapshot copies;
+    private final StreamState[][] streams;
     private final LinearHash.Buckets byPartition;
     private final int size;
     private final int cachedRows;
@@ -15,12 +16,14 @@ public final class PartitionTableSnapshot {
     PartitionTableSnapshot(
             RowView rows,
             CopyRows.Snapshot copies,
+            StreamState[][] streams,
             LinearHash.Buckets byPartition,
             int size,
             int cachedRows,
             int limit) {
         this.rows = rows;
         this.copies = copies;
+        this.streams = streams;
         this.byPartition = byPartition;
         this.size = size;
         this.cachedRows = cachedRows;
@@ -89,7 +92,7 @@ public final class PartitionTableSnapshot {
     }
 
     PartitionState state(int row, long firstOpenOffset, AbortedRanges aborted) {
-        return PartitionRow.state(rows, row, firstOpenOffset, aborted, copies.get(row));
+        return PartitionRow.state(rows, row, firstOpenOffset, aborted, copies.get(row), StreamRows.get(streams, row));
     }
 
     int generation(int row) {

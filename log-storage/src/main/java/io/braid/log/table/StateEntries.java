@@ -16,7 +16,8 @@ import java.io.IOException;
  *                                     minus the previous one, marker minus first offset, marker minus the lower bound
  *                                     of CheckpointFormat's section 6 (signed). Only for a copy, all signed but the
  *                                     fifth: log end offset minus the end of the copies; the last copy's source epoch,
- *                                     CRC and maximum timestamp; time of completeness in seconds; fault
+ *                                     CRC and maximum timestamp; time of completeness in seconds; fault.
+ *                                     A stream has the fields of a copy too, followed by its StreamState
  * Topic id, partition + 1,          Timestamp, epoch (signed), last sequence (signed), last offset, last offset delta,
  *   producer id + 1                   first sequence unless it is 0
  * </pre>
@@ -74,7 +75,7 @@ final class StateEntries {
             previous = last;
         }
         CopyState copy = state.copy();
-        if (!copy.isNone()) {
+        if (!copy.isNone() || !state.stream().isNone()) {
             value.putSigned(state.nextOffset() - copy.endOffset())
                     .putSigned(copy.sourceEpoch())
                     .putSigned(copy.lastCrc())
@@ -82,7 +83,7 @@ final class StateEntries {
                     .put(copy.syncedMs() / 1000)
                     .putSigned(copy.fault());
         }
-        return value;
+        return state.stream().isNone() ? value : state.stream().write(value);
     }
 
     /** Reads a partition, without the aborted transactions that no longer have records. */
@@ -112,7 +113,8 @@ final class StateEntries {
                 -1,
                 nextOffset,
                 aborted,
-                value.remaining() == 0 ? CopyState.NONE : readCopy(value, nextOffset));
+                value.remaining() == 0 ? CopyState.NONE : readCopy(value, nextOffset),
+                value.remaining() == 0 ? StreamState.NONE : StreamState.read(value));
     }
 
     private static CopyState readCopy(StateValue value, long nextOffset) {

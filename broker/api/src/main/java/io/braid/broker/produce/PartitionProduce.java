@@ -4,8 +4,11 @@ import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.KeyCheck;
 import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.StreamCheck;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.SchemaTable;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
@@ -13,10 +16,13 @@ import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
+import io.braid.protocol.stream.StreamStatus;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,6 +46,7 @@ final class PartitionProduce extends ResolvedPartition {
     private final OptionalLong expectedEndOffset;
     private final boolean forwarded;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
+    private StreamCheck stream = StreamCheck.PLAIN;
     private long placement;
     private boolean arriving;
     private boolean followsMove;
@@ -83,6 +90,48 @@ final class PartitionProduce extends ResolvedPartition {
         if (expectedVersion.isPresent()) {
             checkVersion(topic, expectedVersion.get());
         }
+    }
+
+    /** Returns the change of a batch that has not been validated yet. */
+    static StreamChange changeOf(ByteBuffer records) {
+        return records == null || records.remaining() < BatchHeader.SIZE
+                ? StreamChange.NONE
+                : StreamChange.in(records, records.position());
+    }
+
+    /** Prepares the leader's check of the stream's state. Follows {@link #routeTo}. */
+    void routeToStream(ClusterImage image, TopicImage topic, LongSupplier wallMs) {
+        StreamChange change = changeOf(records);
+        stream = StreamCheck.of(change, image, topic, wallMs);
+        if (change.isNone()) {
+            if (sizeBytes >= BatchHeader.SIZE
+                    && BatchHeader.magic(records, records.position()) == BatchHeader.MAGIC
+                    && StreamChange.isFlagged(records, records.position())) {
+                reject(
+                        Errors.CORRUPT_MESSAGE,
+                        "the batch has the stream attribute, but no valid " + StreamChange.HEADER + " header");
+            }
+        } else if (image.metadataVersion() < MetadataVersion.STREAM_STATE) {
+            reject(
+                    Errors.INVALID_RECORD,
+                    "streams need " + MetadataVersion.FEATURE + " " + MetadataVersion.STREAM_STATE);
+        } else if (BatchHeader.isTransactional(records, records.position())
+                || (change.has(StreamChange.NO_MESSAGES) && expectedVersion.isPresent())) {
+            reject(Errors.INVALID_RECORD, "this change of a stream cannot be part of a transaction or depend on a key");
+        } else if (change.has(StreamChange.CLOSES | StreamChange.INITIAL) && !StreamSettings.isStream(topic)) {
+            reject(
+                    Errors.INVALID_REQUEST,
+                    "topic " + topic.name() + " cannot be closed, because it was created without "
+                            + StreamSettings.CONTENT_TYPE);
+        } else if (change.has(StreamChange.NO_MESSAGES)) {
+            checked = CheckedBatch.accepted(
+                    change.isQuery() ? PartitionAppend.noBatch() : change.marker(wallMs.getAsLong()), -1, null);
+        }
+    }
+
+    /** Returns the status if the stream's state kept the batch from being stored, and otherwise null. */
+    StreamStatus streamStatus() {
+        return append == null ? null : append.streamStatus();
     }
 
     private void checkVersion(TopicImage topic, KeyVersion expected) {
@@ -168,7 +217,9 @@ final class PartitionProduce extends ResolvedPartition {
     }
 
     boolean mayBeSlow() {
-        return error == Errors.NONE && BatchCheck.mayBeSlow(records, settings.batch());
+        return error == Errors.NONE
+                && !stream.change().has(StreamChange.NO_MESSAGES)
+                && BatchCheck.mayBeSlow(records, settings.batch());
     }
 
     /** Tries to do the slow work that {@link #check} needs on the event loop, and returns whether none is left. */
@@ -197,7 +248,10 @@ final class PartitionProduce extends ResolvedPartition {
                     "the expected log end offset " + expectedEndOffset.getAsLong() + " is negative");
             return;
         }
-        if (!allAcks && (expectedEndOffset.isPresent() || expectedVersion.isPresent())) {
+        if (!allAcks
+                && (expectedEndOffset.isPresent()
+                        || expectedVersion.isPresent()
+                        || !stream.change().isNone())) {
             reject(Errors.INVALID_REQUEST, "a conditional append needs acks=all");
             return;
         }
@@ -233,12 +287,14 @@ final class PartitionProduce extends ResolvedPartition {
                     BatchHeader.producerEpoch(records, records.position()),
                     announced));
         }
-        createAppend(allAcks ? settings.minInSyncReplicas() : 0);
+        int required = stream.change().isQuery() ? 1 : settings.minInSyncReplicas();
+        createAppend(allAcks ? required : 0);
     }
 
     private void createAppend(int minInSyncReplicas) {
         submitted = false;
-        append = newAppend(checked.batch(), minInSyncReplicas, checked.logAppendTimeMs());
+        append = newAppend(checked.batch(), minInSyncReplicas, checked.logAppendTimeMs())
+                .checkedBy(stream);
         if (expectedEndOffset.isPresent()) {
             append.onlyAt(expectedEndOffset.getAsLong());
         }

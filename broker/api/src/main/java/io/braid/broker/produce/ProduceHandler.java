@@ -21,6 +21,7 @@ import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.stream.StreamChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -40,6 +42,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,6 +87,7 @@ public final class ProduceHandler implements ApiHandler {
     private final Shards shards;
     private final MetadataSource metadata;
     private final Supplier<ClusterImage> image;
+    private final LongSupplier wallMs;
     private final TopicRules rules;
     private final Optional<SchemaValidator> schemas;
     private final Authorizer authorizer;
@@ -114,6 +118,7 @@ public final class ProduceHandler implements ApiHandler {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.image = metadata::image;
+        this.wallMs = shards.runtime()::wallMs;
         this.rules = rules;
         this.schemas = schemas;
         this.authorizer = authorizer;
@@ -272,9 +277,11 @@ public final class ProduceHandler implements ApiHandler {
         String name = topic.map(TopicImage::name).orElse(sent.name());
         Errors error = requestError;
         String message = null;
+        AclOperation needed = operationOf(sent);
+        boolean writes = needed == AclOperation.WRITE;
         // A client without WRITE permission must not learn whether the topic exists.
         boolean named = topic.isPresent() || !byId;
-        if (error == Errors.NONE && named && !authorizer.allowsOnTopic(Caller.of(ctx), AclOperation.WRITE, name)) {
+        if (error == Errors.NONE && named && !authorizer.allowsOnTopic(Caller.of(ctx), needed, name)) {
             error = Errors.TOPIC_AUTHORIZATION_FAILED;
         } else if (error == Errors.NONE && topic.isEmpty()) {
             error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
@@ -285,11 +292,11 @@ public final class ProduceHandler implements ApiHandler {
             error = Errors.INVALID_TOPIC_EXCEPTION;
             message = name + " is a view of the topics with the prefix " + new ViewImage(topic.get()).prefix()
                     + " and is read-only; write to those topics instead";
-        } else if (error == Errors.NONE && topic.get().isMirrored()) {
+        } else if (error == Errors.NONE && writes && topic.get().isMirrored()) {
             error = Errors.POLICY_VIOLATION;
             message = topic.get().mirror().orElseThrow().readOnlyMessage(name);
         }
-        if (error == Errors.NONE) {
+        if (error == Errors.NONE && writes) {
             message = rules.writeBlock(now, topic.get()).orElse(null);
             error = message == null ? Errors.NONE : Errors.POLICY_VIOLATION;
         }
@@ -304,6 +311,7 @@ public final class ProduceHandler implements ApiHandler {
                 p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
             } else {
                 p.routeTo(topic.get(), id, settings);
+                p.routeToStream(now, topic.get(), wallMs);
                 if (p.isMoving()) {
                     p.onMoving();
                     p.arriving(SwitchWait.isArriving(now, topic.get(), data.index(), brokerId));
@@ -312,6 +320,18 @@ public final class ProduceHandler implements ApiHandler {
             partitions.add(p);
         }
         return new TopicProduce(id, name, partitions);
+    }
+
+    /** Returns WRITE, unless the topic's only batch is a query of its stream. */
+    private static AclOperation operationOf(ProduceRequestData.TopicProduceData sent) {
+        if (sent.partitionData().size() == 1
+                && sent.partitionData().get(0).records() instanceof MemoryRecords records) {
+            StreamChange change = PartitionProduce.changeOf(records.buffer());
+            if (change.isQuery()) {
+                return change.has(StreamChange.TOUCHES) ? AclOperation.READ : AclOperation.DESCRIBE;
+            }
+        }
+        return AclOperation.WRITE;
     }
 
     private TopicRules.Settings settingsOf(ClusterImage now, TopicImage topic, String name) {
@@ -487,11 +507,11 @@ public final class ProduceHandler implements ApiHandler {
         for (TopicProduce topic : topics) {
             long bytes = 0;
             for (PartitionProduce p : topic.partitions()) {
-                if (p.error() == Errors.NONE) {
+                if (p.error() != Errors.NONE) {
+                    traffic.rejected(ApiKeys.PRODUCE, p.error());
+                } else if (p.streamStatus() == null) {
                     traffic.produced(topic.id(), p.partition(), p.shardId(), p.sizeBytes());
                     bytes += p.sizeBytes();
-                } else {
-                    traffic.rejected(ApiKeys.PRODUCE, p.error());
                 }
             }
             if (bytes > 0) {
@@ -581,7 +601,9 @@ public final class ProduceHandler implements ApiHandler {
                                 .setBatchIndexErrorMessage(bad.message()));
             }
         }
-        if (p.append() != null && p.append().keyCheck() != null) {
+        if (p.streamStatus() != null && ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
+            p.streamStatus().addTo(reply);
+        } else if (p.append() != null && p.append().keyCheck() != null) {
             p.append()
                     .keyCheck()
                     .versionAfter(p.append())

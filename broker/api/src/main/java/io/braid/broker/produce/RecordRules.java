@@ -4,6 +4,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,10 @@ final class RecordRules {
         if (!isAllowed(records, rules, nowMs)) {
             return reject(batch, rules, nowMs);
         }
-        if (rules.codec() == null || rules.codec().id == BatchHeader.compression(batch, batch.position())) {
+        // Every replica reads a stream's change when it appends the batch, so that batch stays uncompressed.
+        if (rules.codec() == null
+                || StreamChange.isFlagged(batch, batch.position())
+                || rules.codec().id == BatchHeader.compression(batch, batch.position())) {
             return stamp(batch, records, rules, nowMs);
         }
         int maxBytes = Math.min(rules.maxBatchBytes(), EntryBatch.MAX_BATCH_BYTES);

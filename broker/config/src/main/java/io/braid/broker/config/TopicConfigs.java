@@ -2,6 +2,7 @@ package io.braid.broker.config;
 
 import io.braid.broker.config.ConfigEntry.Synonym;
 import io.braid.image.PrefixRules;
+import io.braid.image.StreamSettings;
 import io.braid.log.compact.TopicCompaction;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
@@ -107,6 +108,10 @@ public final class TopicConfigs {
 
     /** Validates one setting of a rule and returns the problem, if any. */
     public Optional<ConfigProblem> checkRule(String name, String value) {
+        if (StreamSettings.KEYS.contains(name)) {
+            return Optional.of(
+                    new ConfigProblem(name, value, "cannot be set in a rule; set it when you create the stream"));
+        }
         if (name.equals(KeyPartitioner.CONFIG)) {
             return Optional.of(new ConfigProblem(name, value, TopicKeys.PARTITIONER_PER_TOPIC));
         }

@@ -9,6 +9,7 @@ import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
 
 import io.braid.image.RetentionPause;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.List;
@@ -175,6 +176,38 @@ public final class TopicKeys {
                     + " The Java client and franz-go use `murmur2`, librdkafka `crc32`, and Sarama `fnv1a`."
                     + " While it is set, you cannot add partitions. It cannot be set in a rule.");
 
+    static final ConfigKey<String> STREAM_CONTENT_TYPE = key(
+            StreamSettings.CONTENT_TYPE,
+            ConfigType.of(ConfigType.Wire.STRING, "1 to 255 printable ASCII characters", text -> {
+                require(text.matches("[ -~]{1,255}"));
+                return text;
+            }),
+            StreamSettings.DEFAULT_CONTENT_TYPE,
+            "",
+            "The content type of the stream. Setting it allows the topic's writers to close it.");
+
+    static final ConfigKey<Long> STREAM_TTL_SECONDS = key(
+            StreamSettings.TTL_SECONDS,
+            longInteger(-1, Long.MAX_VALUE),
+            "-1",
+            "",
+            "The number of seconds without an append or a read under `/v1/stream` after which the topic is deleted."
+                    + " The value -1 means no limit.");
+
+    static final ConfigKey<Boolean> STREAM_HAS_EXPIRY_TIME = key(
+            StreamSettings.HAS_EXPIRY_TIME,
+            bool(),
+            "false",
+            "",
+            "Whether the stream was created with `Stream-Expires-At`. The time is stored in its log.");
+
+    static final ConfigKey<Boolean> STREAM_HAS_INITIAL_APPEND = key(
+            StreamSettings.HAS_INITIAL_APPEND,
+            bool(),
+            "false",
+            "",
+            "Whether the stream's creation includes an append, which a repeated creation completes.");
+
     static final String PARTITIONER_PER_TOPIC = "cannot be set in a rule or for a broker, because each topic tracks"
             + " whether it has older records; set it for each topic";
 
@@ -183,6 +216,10 @@ public final class TopicKeys {
 
     /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
     static final Set<ConfigKey<?>> LISTED_IF_SET = Set.of(
+            STREAM_CONTENT_TYPE,
+            STREAM_TTL_SECONDS,
+            STREAM_HAS_EXPIRY_TIME,
+            STREAM_HAS_INITIAL_APPEND,
             RETENTION_PAUSED,
             KEY_INDEX,
             KEY_PARTITIONER,
@@ -197,6 +234,10 @@ public final class TopicKeys {
     public static final Set<String> UNKNOWN_TO_KAFKA = Set.of(
             VIEW_OF.name(),
             VIEW_RECORDS.name(),
+            STREAM_CONTENT_TYPE.name(),
+            STREAM_TTL_SECONDS.name(),
+            STREAM_HAS_EXPIRY_TIME.name(),
+            STREAM_HAS_INITIAL_APPEND.name(),
             KEY_INDEX.name(),
             KEY_PARTITIONER.name(),
             RecordPart.KEY.subjectKey().name(),
@@ -242,6 +283,14 @@ public final class TopicKeys {
                     RecordPart.KEY.strategyKey(),
                     RecordPart.VALUE.strategyKey())
             .section("Reads by key", "These keys are listed only where they are set.", KEY_INDEX, KEY_PARTITIONER)
+            .section(
+                    "Streams",
+                    "These keys need a topic with one partition, and cannot change after its creation."
+                            + " They are listed only where they are set.",
+                    STREAM_CONTENT_TYPE,
+                    STREAM_TTL_SECONDS,
+                    STREAM_HAS_EXPIRY_TIME,
+                    STREAM_HAS_INITIAL_APPEND)
             .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
             .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
             .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)

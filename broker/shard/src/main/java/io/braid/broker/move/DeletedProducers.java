@@ -1,7 +1,9 @@
 package io.braid.broker.move;
 
+import io.braid.broker.shard.MovedBatches;
 import io.braid.image.CopyKey;
 import io.braid.log.table.ProducerState;
+import io.braid.log.table.StreamState;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
@@ -16,7 +18,8 @@ import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
  * Carries the producers whose batches are all deleted. Each gets the header of its last batch, as compaction would leave
- * it. The headers fill the target's producer table, and lie below its log start offset. Stateless.
+ * it. The headers fill the target's producer table, and lie below its log start offset. The last one also carries the state of a
+ * stream. Stateless.
  */
 final class DeletedProducers {
     /** The headers of this many producers take 6 MB. Further producers follow in the next chunks. */
@@ -36,8 +39,21 @@ final class DeletedProducers {
     static Page prepend(TableSnapshot tables, CopyKey key, long fromOffset, long logStartOffset, byte[] batches) {
         List<ProducerState> producers = oldest(tables, key, fromOffset, logStartOffset);
         boolean last = producers.size() < MAX_PRODUCERS;
-        ByteBuffer all = ByteBuffer.allocate(producers.size() * BatchHeader.SIZE + (last ? batches.length : 0));
-        producers.forEach(producer -> writeHeader(all, producer));
+        ByteBuffer headers = ByteBuffer.allocate(producers.size() * BatchHeader.SIZE);
+        producers.forEach(producer -> writeHeader(headers, producer));
+        headers.flip();
+        StreamState stream = MovedBatches.streamState(tables, key);
+        ByteBuffer carrier = ByteBuffer.allocate(0);
+        if (!stream.isNone() && producers.isEmpty()) {
+            carrier = stream.carriedBelow(logStartOffset);
+        } else if (!stream.isNone()) {
+            int lastHeader = headers.limit() - BatchHeader.SIZE;
+            carrier = stream.carriedBy(headers.slice(lastHeader, BatchHeader.SIZE));
+            headers.limit(lastHeader);
+        }
+        ByteBuffer all = ByteBuffer.allocate(headers.limit() + carrier.limit() + (last ? batches.length : 0))
+                .put(headers)
+                .put(carrier);
         return new Page((last ? all.put(batches) : all).array(), last);
     }
 

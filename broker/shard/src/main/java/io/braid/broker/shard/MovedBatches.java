@@ -1,15 +1,22 @@
 package io.braid.broker.shard;
 
+import io.braid.image.CopyKey;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
+import io.braid.log.table.PartitionState;
+import io.braid.log.table.StreamState;
+import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the batches of a partition that moves to another shard or is restored. Stateless. */
 public final class MovedBatches {
@@ -30,6 +37,27 @@ public final class MovedBatches {
                             }
                         },
                         readers);
+    }
+
+    /** Returns the state that a copy cannot derive if the partition has deleted batches. Blocks. */
+    public static StreamState streamState(TableSnapshot tables, CopyKey key) {
+        try {
+            PartitionState state = tables.find(
+                    key.topicId().getMostSignificantBits(), key.topicId().getLeastSignificantBits(), key.storedAs());
+            return state == null ? StreamState.NONE : state.stream();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a snapshot of a shard's tables, or fails if its log is not open. */
+    public static CompletableFuture<TableSnapshot> tables(Shards shards, int shardId) {
+        return shards.open()
+                .query(
+                        shardId,
+                        (host, nowMs) -> Optional.of(host.log().tableSnapshot()),
+                        Optional.<TableSnapshot>empty())
+                .thenApply(tables -> tables.orElseThrow(Errors.NOT_LEADER_OR_FOLLOWER::exception));
     }
 
     /** Returns at least one batch, if there is one, in a form that another log can append. Blocks. */

@@ -86,6 +86,11 @@ final class PartitionRestore {
 
     /** Returns the batches after the target's position: at least one, unless only its offsets have to move. */
     Chunk next(int maxBytes) throws IOException {
+        long start = source.logStartOffset();
+        if (position.endOffset() < start && !source.stream().isNone()) {
+            ByteBuffer carrier = source.stream().carriedBelow(start);
+            return new Chunk(target.id(), partition, position.endOffset(), start, 0, leaderEpoch, carrier);
+        }
         long from = Math.max(position.endOffset(), source.logStartOffset());
         boolean hasRecords = from < source.nextOffset();
         ByteBuffer batches = hasRecords

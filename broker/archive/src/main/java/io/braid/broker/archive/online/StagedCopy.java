@@ -5,6 +5,7 @@ import io.braid.broker.peer.RestoreWriteRequest.Read;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.image.ClusterImage;
 import io.braid.image.Restore;
+import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,10 +28,12 @@ record StagedCopy(RestoreNode node, Restore restore, RestoreSender sender) {
         final Uuid stagedId;
         final Uuid targetId;
         final int number;
+        final boolean stream;
         Position staged;
         Position target;
 
-        Partition(Uuid stagedId, Uuid targetId, int number) {
+        Partition(Uuid stagedId, Uuid targetId, int number, boolean stream) {
+            this.stream = stream;
             this.stagedId = stagedId;
             this.targetId = targetId;
             this.number = number;
@@ -42,7 +45,8 @@ record StagedCopy(RestoreNode node, Restore restore, RestoreSender sender) {
         }
 
         Read read() {
-            return new Read(stagedId, number, Math.max(target.endOffset(), staged.logStartOffset()));
+            // The offset below the log start offset yields a stream's state.
+            return new Read(stagedId, number, Math.max(target.endOffset(), staged.logStartOffset() - (stream ? 1 : 0)));
         }
 
         boolean lacksBatches() {
@@ -64,9 +68,11 @@ record StagedCopy(RestoreNode node, Restore restore, RestoreSender sender) {
                 each.hasNext(); ) {
             TopicImage staged = each.next();
             Uuid targetId = restore.twinOf(staged.id());
+            boolean stream =
+                    image.topic(targetId).filter(StreamSettings::isStream).isPresent();
             for (int partition = 0; partition < staged.partitionCount() && image.hasTopic(targetId); partition++) {
                 pages.computeIfAbsent(staged.shardOf(partition), shard -> new ArrayList<>())
-                        .add(new Partition(staged.id(), targetId, partition));
+                        .add(new Partition(staged.id(), targetId, partition, stream));
                 if (++count % PAGE == 0) {
                     copyAll(pages);
                 }

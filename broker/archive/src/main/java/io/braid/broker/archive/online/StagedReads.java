@@ -7,10 +7,12 @@ import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
 import io.braid.image.ClusterImage;
+import io.braid.image.CopyKey;
 import io.braid.image.Restore;
 import io.braid.image.Restores;
 import io.braid.image.TopicImage;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /** Reads the committed batches of staged topics on their leader. Thread-safe, and never blocks its caller. */
 final class StagedReads implements AutoCloseable {
@@ -32,11 +35,13 @@ final class StagedReads implements AutoCloseable {
 
     private static final class StagedPartition extends ResolvedPartition {
         final long fromOffset;
+        final CopyKey home;
         PartitionSnapshot snapshot = PartitionSnapshot.failed(Errors.NOT_LEADER_OR_FOLLOWER, -1);
 
         StagedPartition(TopicImage topic, Read read) {
             super(topic, read.partition());
             this.fromOffset = read.fromOffset();
+            this.home = topic.homeOf(read.partition());
         }
     }
 
@@ -89,8 +94,13 @@ final class StagedReads implements AutoCloseable {
         reads.loadCold();
     }
 
-    private static byte[] read(StagedPartition partition, int maxBytes) throws IOException {
+    private byte[] read(StagedPartition partition, int maxBytes) throws IOException {
         PartitionSnapshot snapshot = partition.snapshot;
+        if (partition.fromOffset == snapshot.logStartOffset() - 1) {
+            TableSnapshot tables = RestoreNode.await(MovedBatches.tables(shards, partition.shardId()));
+            return Utils.toArray(
+                    MovedBatches.streamState(tables, partition.home).carriedBelow(snapshot.logStartOffset()));
+        }
         snapshot.check(partition.fromOffset).maybeThrow();
         byte[] batches = snapshot.view().isEmpty()
                 ? new byte[0]

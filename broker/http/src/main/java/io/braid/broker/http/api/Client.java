@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
+import io.braid.broker.writer.Sender;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyApis;
@@ -111,6 +112,11 @@ public final class Client implements RequestSender, AutoCloseable {
 
     public Caller caller() {
         return new Caller(connection.principal(), LISTENER, connection.remoteAddress(), CLIENT_ID);
+    }
+
+    /** Returns this client for the shared writer, whose futures complete on the event loop. */
+    public Sender sender() {
+        return new Sender(caller(), connection.eventLoop(), pauseMs -> throttleMs.accumulateAndGet(pauseMs, Math::max));
     }
 
     /** Sends a request to the responsible leader or coordinator. The future completes on this client's executor. */

@@ -5,7 +5,10 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
+import io.braid.protocol.stream.StreamStatus.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +76,13 @@ final class BatchStaging {
         }
         // The sequence is checked before any condition, because a retry conflicts with its own first attempt.
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
-        if (producerId >= 0 && !(checkTransactional(append, row, producerId) && inSequence(append, row))) {
+        boolean sequenced = producerId >= 0 && !append.streamCheck().change().has(StreamChange.NO_MESSAGES);
+        if (sequenced && !(checkTransactional(append, row, producerId) && inSequence(append, row))) {
+            return;
+        }
+        Outcome outcome = append.streamCheck().decide(partitions.stream(row));
+        if (outcome != Outcome.ACCEPTED) {
+            append.decided(append.streamCheck().status(outcome, partitions.stream(row), offset), store.nextLsn());
             return;
         }
         if (key != null && !key.admit(append)) {
@@ -97,6 +106,16 @@ final class BatchStaging {
         appends.add(append);
         watches.onBatch(append, append.endOffsetFrom(offset));
         append.staged(row, offset);
+    }
+
+    /** Responds to a stream's query once the entries below the LSN are committed. The row may be -1. */
+    void describeStream(PartitionAppend query, int row, long lsn) {
+        StreamCheck check = query.streamCheck();
+        StreamState state = row < 0 ? StreamState.NONE : store.partitions().stream(row);
+        long end = row < 0
+                ? 0
+                : store.transactions().firstOpen(row, store.partitions().nextOffset(row));
+        query.decided(check.status(check.decide(state), state, end), lsn);
     }
 
     /** Adds an epoch start entry unless the log already has one for the epoch. */
@@ -128,6 +147,7 @@ final class BatchStaging {
 
     private boolean opensTransaction(PartitionAppend append, int row, long producerId) {
         return BatchHeader.isTransactional(append.batch(), append.batch().position())
+                && !BatchHeader.isControl(append.batch(), append.batch().position())
                 && store.transactions().firstOffset(row, producerId) < 0;
     }
 

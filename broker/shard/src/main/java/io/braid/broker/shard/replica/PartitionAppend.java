@@ -5,6 +5,8 @@ import io.braid.log.index.PartitionKey;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamStatus;
+import io.braid.protocol.stream.StreamStatus.Outcome;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,6 +41,8 @@ public final class PartitionAppend {
     private long placement;
     private int[] keyHashes;
     private KeyCheck keyCheck;
+    private StreamCheck streamCheck = StreamCheck.PLAIN;
+    private StreamStatus streamStatus;
     /** Null for batches of internal topics, which are never deleted. */
     private MetadataFence fence;
 
@@ -117,6 +121,43 @@ public final class PartitionAppend {
     public PartitionAppend onlyIf(KeyCheck check) {
         keyCheck = check;
         return this;
+    }
+
+    /** Returns the batch of a stream's query, which is never stored. */
+    public static ByteBuffer noBatch() {
+        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+        BatchHeader.write(header, 0, BatchHeader.SIZE, 0, -1, 0, -1, -1, 0);
+        return header;
+    }
+
+    public PartitionAppend checkedBy(StreamCheck check) {
+        streamCheck = check;
+        return this;
+    }
+
+    StreamCheck streamCheck() {
+        return streamCheck;
+    }
+
+    /** Returns the status if the stream's state kept the batch from being stored, and otherwise null. */
+    public StreamStatus streamStatus() {
+        return streamStatus;
+    }
+
+    public boolean isExpired() {
+        return streamStatus != null && streamStatus.outcome() == Outcome.NOT_FOUND;
+    }
+
+    /** Completes a batch without storing it. The result is final once all entries below the LSN are committed. */
+    void decided(StreamStatus status, long lsn) {
+        switch (status.outcome()) {
+            case ACCEPTED, DUPLICATE -> {}
+            case CLOSED -> failProvisionally(Errors.POLICY_VIOLATION, "the stream is closed; write to another topic");
+            case NOT_FOUND -> failProvisionally(Errors.POLICY_VIOLATION, "the stream has expired; create it again");
+            default -> failProvisionally(Errors.POLICY_VIOLATION, "the stream rejected the batch: " + status.outcome());
+        }
+        streamStatus = status;
+        ackLsn = lsn;
     }
 
     /** Returns the condition on the key, or null. */
@@ -261,7 +302,11 @@ public final class PartitionAppend {
         return provisional
                 && minInSyncReplicas > 0
                 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
-                        || onlyAt > end
+                        || (streamStatus == null
+                                ? onlyAt > end
+                                : isExpired()
+                                        || streamStatus.outcome() == Outcome.SEQUENCE_GAP
+                                        || streamStatus.outcome() == Outcome.EPOCH_NOT_AT_ZERO)
                         || (keyCheck != null && keyCheck.isBehindClient()));
     }
 
@@ -287,6 +332,7 @@ public final class PartitionAppend {
             ackLsn = -1;
             end = -1;
             provisional = false;
+            streamStatus = null;
         }
     }
 }

@@ -8,6 +8,7 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.AppliedEntries;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
+import io.braid.log.table.CopyNote;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
 import io.braid.protocol.invariant.Invariants;
@@ -222,7 +223,34 @@ public final class ShardReplica {
         }
     }
 
+    /** Logs the use of a stream with a time to live, unless an earlier entry covers it. */
+    private void renewStream(PartitionAppend append, long nowMs) throws IOException {
+        if (append.streamCheck().renews(store.partitions().stream(findOrAdd(append)))) {
+            Uuid id = append.topicId();
+            long note = CopyNote.ofStreamUse(append.streamCheck().renewedUntilMs());
+            appendStaged(nowMs);
+            appendAlone(
+                    entries -> entries.addCopyNote(
+                            id.getMostSignificantBits(),
+                            id.getLeastSignificantBits(),
+                            append.partition(),
+                            leader.leaderEpoch(),
+                            note),
+                    nowMs);
+        }
+    }
+
     private void stage(PartitionAppend append, long nowMs) throws IOException {
+        boolean hasTtl = append.streamCheck().ttlMs() >= 0;
+        if (hasTtl) {
+            renewStream(append, nowMs);
+        }
+        if (append.streamCheck().change().isQuery()) {
+            int known = find(append.topicId(), append.partition());
+            boolean committed = !hasTtl && settled() && (known < 0 || !commit.holds(known));
+            staging.describeStream(append, known, committed ? 0 : store.nextLsn());
+            return;
+        }
         int row = findOrAdd(append);
         // A promotion aborts the copied transactions, but an unclean election can lose those markers.
         boolean aborts = CopyStaging.hasOpenTransactions(store, row);

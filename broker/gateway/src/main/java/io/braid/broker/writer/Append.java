@@ -1,0 +1,40 @@
+package io.braid.broker.writer;
+
+import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.stream.StreamChange;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * One or more records that a partition stores atomically.
+ *
+ * @param expectedEnd the offset at which the partition must end
+ * @param expectedVersion the version that the records' only key must have
+ */
+public record Append(
+        TopicImage topic,
+        int partition,
+        List<SimpleRecord> records,
+        StreamChange change,
+        OptionalLong expectedEnd,
+        Optional<KeyVersion> expectedVersion) {
+    public static Append of(TopicImage topic, int partition, List<SimpleRecord> records) {
+        return new Append(topic, partition, records, StreamChange.NONE, OptionalLong.empty(), Optional.empty());
+    }
+
+    public Append with(StreamChange other) {
+        return new Append(topic, partition, records, other, expectedEnd, expectedVersion);
+    }
+
+    /** Returns whether one batch can serve both appends, given that they are for the same partition. */
+    boolean mergesWith(Append other) {
+        return change.isQuery() ? change.equals(other.change) : isPlain() && other.isPlain();
+    }
+
+    private boolean isPlain() {
+        return change.isNone() && expectedEnd.isEmpty() && expectedVersion.isEmpty();
+    }
+}

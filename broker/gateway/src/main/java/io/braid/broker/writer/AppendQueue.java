@@ -1,0 +1,256 @@
+package io.braid.broker.writer;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.protocol.AppendCondition;
+import io.braid.protocol.keys.KeyCondition;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * Combines the appends of one pass of an event loop into a Produce request per account and leader. Owned by that loop.
+ *
+ * <p>Retries are idempotent without a sequence per partition: each request has a new producer epoch, in which every batch has
+ * sequence 0. A later epoch would fence the retry of an earlier one, so the batches in flight to one partition use different
+ * producer ids, called <em>lanes</em>. A batch uses the lowest free lane, which keeps the producers per partition few.
+ */
+final class AppendQueue {
+    private static final int PRODUCE_VERSION = 13;
+    private static final short ACKS_ALL = -1;
+
+    /** The sizes beyond which no further append joins a batch or a request. */
+    private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    private static final int MAX_REQUEST_BYTES = 1 << 20;
+
+    /** The errors that one append can cause for a whole batch, and after which nothing is stored. */
+    private static final Set<Errors> RECORD_ERRORS =
+            EnumSet.of(Errors.INVALID_RECORD, Errors.INVALID_TIMESTAMP, Errors.MESSAGE_TOO_LARGE);
+
+    private final EventExecutor loop;
+    private final Requests requests;
+    private final Supplier<ClusterImage> images;
+    private final Supplier<CompletableFuture<OptionalLong>> producerIds;
+    private final List<Lane> lanes = new ArrayList<>();
+
+    /** Only the partitions with a batch that is queued or in flight. */
+    private final Map<PartitionId, BusyPartition> busy = new HashMap<>();
+
+    private List<Batch> queued = new ArrayList<>();
+
+    record Pending(Sender from, Append append, CompletableFuture<PartitionProduceResponse> result) {}
+
+    private record PartitionId(Uuid topicId, int index) {}
+
+    private record Destination(Sender.Account account, int leader, int lane) {}
+
+    private static final class Lane {
+        CompletableFuture<Long> producerId;
+        short epoch;
+    }
+
+    private static final class BusyPartition {
+        final BitSet lanes = new BitSet();
+        /** The queued batch that further appends may join, or null. */
+        Batch open;
+    }
+
+    private static final class Batch {
+        final PartitionId id;
+        final BusyPartition partition;
+        final Sender.Account account;
+        final int lane;
+        final boolean followsQueued;
+        final List<Pending> parts = new ArrayList<>(1);
+        int sizeBytes;
+
+        Batch(PartitionId id, BusyPartition partition, Sender.Account account) {
+            this.id = id;
+            this.partition = partition;
+            this.account = account;
+            this.followsQueued = partition.open != null;
+            this.lane = partition.lanes.nextClearBit(0);
+            partition.lanes.set(lane);
+        }
+
+        Append first() {
+            return parts.get(0).append();
+        }
+    }
+
+    private static final class Request {
+        final Map<PartitionId, Batch> batches = new LinkedHashMap<>();
+        int sizeBytes;
+    }
+
+    AppendQueue(
+            EventExecutor loop,
+            Requests requests,
+            Supplier<ClusterImage> images,
+            Supplier<CompletableFuture<OptionalLong>> producerIds) {
+        this.loop = loop;
+        this.requests = requests;
+        this.images = images;
+        this.producerIds = producerIds;
+    }
+
+    void add(Pending pending, boolean mayMerge) {
+        if (queued.isEmpty()) {
+            loop.execute(this::flush);
+        }
+        Append append = pending.append();
+        int sizeBytes = DefaultRecordBatch.sizeInBytes(append.records());
+        Sender.Account account = pending.from().account();
+        PartitionId id = new PartitionId(append.topic().id(), append.partition());
+        BusyPartition partition = busy.computeIfAbsent(id, unused -> new BusyPartition());
+        Batch batch = mayMerge ? partition.open : null;
+        if (batch == null
+                || !batch.account.equals(account)
+                || !batch.first().mergesWith(append)
+                || batch.sizeBytes + sizeBytes > MAX_BATCH_BYTES) {
+            batch = new Batch(id, partition, account);
+            partition.open = mayMerge ? batch : null;
+            queued.add(batch);
+        }
+        batch.parts.add(pending);
+        batch.sizeBytes += sizeBytes;
+    }
+
+    private void flush() {
+        List<Batch> batches = queued;
+        queued = new ArrayList<>();
+        ClusterImage image = images.get();
+        List<Request> all = new ArrayList<>();
+        Map<Destination, Request> open = new HashMap<>();
+        for (Batch batch : batches) {
+            int leader = image.shard(batch.first().topic().shardOf(batch.id.index()))
+                    .map(ShardImage::leader)
+                    .orElse(ShardImage.NO_LEADER);
+            Destination to = new Destination(batch.account, leader, batch.lane);
+            // A condition on a key waits for a lookup. A partition's next batch must not overtake this one.
+            boolean alone = batch.first().expectedVersion().isPresent();
+            Request request = alone || batch.followsQueued ? null : open.get(to);
+            if (request == null || request.sizeBytes + batch.sizeBytes > MAX_REQUEST_BYTES) {
+                request = new Request();
+                all.add(request);
+                open.put(to, alone ? null : request);
+            }
+            batch.partition.open = null;
+            request.batches.put(batch.id, batch);
+            request.sizeBytes += batch.sizeBytes;
+        }
+        all.forEach(request -> send(request.batches));
+    }
+
+    private void send(Map<PartitionId, Batch> batches) {
+        Batch any = batches.values().iterator().next();
+        Lane lane = nextEpoch(any.lane);
+        short epoch = lane.epoch;
+        var unused = lane.producerId
+                .thenCompose(producerId -> produce(any.parts.get(0).from(), batches.values(), producerId, epoch))
+                .thenAccept(reply -> ((ProduceResponseData) reply.body())
+                        .responses()
+                        .forEach(topic -> topic.partitionResponses()
+                                .forEach(response -> complete(
+                                        batches.remove(new PartitionId(topic.topicId(), response.index())),
+                                        response,
+                                        reply.throttleMs()))))
+                .whenComplete((done, failure) -> batches.values().forEach(batch -> {
+                    release(batch);
+                    batch.parts.forEach(part -> part.result()
+                            .completeExceptionally(failure == null ? Errors.REQUEST_TIMED_OUT.exception() : failure));
+                }));
+    }
+
+    private Lane nextEpoch(int index) {
+        while (lanes.size() <= index) {
+            lanes.add(new Lane());
+        }
+        Lane lane = lanes.get(index);
+        if (lane.producerId == null || lane.producerId.isCompletedExceptionally() || ++lane.epoch == Short.MAX_VALUE) {
+            CompletableFuture<OptionalLong> next = producerIds.get();
+            lane.epoch = 0;
+            lane.producerId = next.thenApplyAsync(
+                    id -> id.orElseThrow(() -> Errors.BROKER_NOT_AVAILABLE.exception(
+                            "no controller has assigned producer ids; retry later")),
+                    next.isDone() ? Runnable::run : loop);
+        }
+        return lane;
+    }
+
+    private CompletableFuture<Requests.Reply> produce(
+            Sender from, Collection<Batch> batches, long producerId, short epoch) {
+        ProduceRequestData request = new ProduceRequestData()
+                .setAcks(ACKS_ALL)
+                .setTimeoutMs(Requests.TIMEOUT_MS)
+                .setTopicData(new ProduceRequestData.TopicProduceDataCollection(batches.size()));
+        int sizeBytes = 0;
+        for (Batch batch : batches) {
+            Append first = batch.first();
+            List<SimpleRecord> records =
+                    batch.parts.size() == 1 || first.change().isQuery()
+                            ? first.records()
+                            : batch.parts.stream()
+                                    .flatMap(part -> part.append().records().stream())
+                                    .toList();
+            PartitionProduceData data = new PartitionProduceData()
+                    .setIndex(first.partition())
+                    .setRecords(MemoryRecords.readableRecords(first.change().batch(producerId, epoch, records)));
+            first.expectedEnd().ifPresent(offset -> AppendCondition.add(data, offset));
+            first.expectedVersion().ifPresent(version -> KeyCondition.add(data, version));
+            TopicProduceData topic = request.topicData().find("", batch.id.topicId());
+            if (topic == null) {
+                topic = new TopicProduceData().setTopicId(batch.id.topicId());
+                request.topicData().add(topic);
+            }
+            topic.partitionData().add(data);
+            sizeBytes += data.records().sizeInBytes();
+        }
+        return requests.send(from, request, PRODUCE_VERSION, sizeBytes);
+    }
+
+    private void complete(Batch batch, PartitionProduceResponse response, int throttleMs) {
+        release(batch);
+        boolean merged = batch.parts.size() > 1;
+        long offset = response.baseOffset();
+        for (Pending part : batch.parts) {
+            part.from().throttle().accept(throttleMs);
+            if (merged && RECORD_ERRORS.contains(Errors.forCode(response.errorCode()))) {
+                add(part, false);
+            } else if (merged && offset >= 0) {
+                part.result().complete(response.duplicate().setBaseOffset(offset));
+                offset += part.append().records().size();
+            } else {
+                part.result().complete(response);
+            }
+        }
+    }
+
+    private void release(Batch batch) {
+        batch.partition.lanes.clear(batch.lane);
+        if (batch.partition.lanes.isEmpty()) {
+            busy.remove(batch.id);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.braid.broker.writer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Combines topic creations. Each account has at most one CreateTopics request in flight, and the topics that arrive meanwhile form
+ * the next one, so the number of Raft entries does not grow with the load. Owned by one event loop.
+ */
+final class CreationQueue {
+    /** The last version whose response omits the topics' configs. */
+    private static final int VERSION = 4;
+
+    private static final int MAX_TOPICS = 1000;
+
+    private final Requests requests;
+
+    /** Only the accounts with a request that is scheduled or in flight. */
+    private final Map<Sender.Account, List<Pending>> waiting = new HashMap<>();
+
+    record Pending(Sender from, CreatableTopic topic, CompletableFuture<CreatableTopicResult> result) {}
+
+    CreationQueue(Requests requests) {
+        this.requests = requests;
+    }
+
+    void add(Pending pending) {
+        waiting.computeIfAbsent(pending.from().account(), account -> {
+                    pending.from().loop().execute(() -> sendNext(account));
+                    return new ArrayList<>();
+                })
+                .add(pending);
+    }
+
+    private void sendNext(Sender.Account account) {
+        List<Pending> all = waiting.remove(account);
+        if (all.isEmpty()) {
+            return;
+        }
+        CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(Requests.TIMEOUT_MS);
+        List<Pending> sent = all.subList(0, Math.min(all.size(), MAX_TOPICS));
+        waiting.put(account, new ArrayList<>(all.subList(sent.size(), all.size())));
+        List<Pending> repeated = new ArrayList<>();
+        List<Pending> distinct = new ArrayList<>();
+        for (Pending pending : sent) {
+            if (request.topics().find(pending.topic().name()) == null) {
+                request.topics().add(pending.topic());
+                distinct.add(pending);
+            } else {
+                repeated.add(pending);
+            }
+        }
+        var unused = requests.send(sent.get(0).from(), request, VERSION, 0)
+                .thenAccept(reply -> {
+                    distinct.forEach(pending -> pending.result().complete(resultOf(pending, reply)));
+                    repeated.forEach(pending -> completeRepeated(pending, resultOf(pending, reply)));
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        sent.forEach(pending -> pending.result().completeExceptionally(failure));
+                    }
+                    sendNext(account);
+                });
+    }
+
+    private static CreatableTopicResult resultOf(Pending pending, Requests.Reply reply) {
+        pending.from().throttle().accept(reply.throttleMs());
+        return ((CreateTopicsResponseData) reply.body())
+                .topics()
+                .find(pending.topic().name());
+    }
+
+    /** Completes a creation from the result of another one with the same name, whose configs may differ. */
+    private void completeRepeated(Pending pending, CreatableTopicResult other) {
+        switch (Errors.forCode(other.errorCode())) {
+            case NONE -> pending.result().complete(other.duplicate().setErrorCode(Errors.TOPIC_ALREADY_EXISTS.code()));
+            case INVALID_CONFIG -> add(pending);
+            default -> pending.result().complete(other);
+        }
+    }
+}

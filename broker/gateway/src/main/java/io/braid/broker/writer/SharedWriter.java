@@ -1,0 +1,107 @@
+package io.braid.broker.writer;
+
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.protocol.network.RequestHandler;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Combines the concurrent appends and topic creations of a node's clients. It keeps nothing for an idle client or topic, and the
+ * callers' own budgets bound the work in flight. Thread-safe; futures complete on the sender's loop.
+ */
+public final class SharedWriter {
+    private static final int DELETE_VERSION = 6;
+
+    private final Requests requests;
+    private final Supplier<ClusterImage> images;
+    private final Supplier<CompletableFuture<OptionalLong>> producerIds;
+    private final Map<EventExecutor, Queues> byLoop = new ConcurrentHashMap<>();
+
+    private record Queues(AppendQueue appends, CreationQueue creations) {}
+
+    /** @param producerIds allocates an unused id, or none if no controller is available */
+    public SharedWriter(
+            RequestHandler gateway,
+            Supplier<ClusterImage> images,
+            Supplier<CompletableFuture<OptionalLong>> producerIds) {
+        this.requests = new Requests(gateway);
+        this.images = images;
+        this.producerIds = producerIds;
+    }
+
+    /**
+     * Stores records at most once, and waits for all in-sync replicas. Concurrent appends have no defined order. After a retriable
+     * error or a failed future, the records may have been stored, so only a named producer can retry safely.
+     */
+    public CompletableFuture<PartitionProduceResponse> append(Sender from, Append append) {
+        Objects.checkIndex(append.partition(), append.topic().partitionCount());
+        if (!append.change().isNone() && images.get().metadataVersion() < MetadataVersion.STREAM_STATE) {
+            return CompletableFuture.failedFuture(
+                    Errors.UNSUPPORTED_VERSION.exception("streams and named producers need " + MetadataVersion.FEATURE
+                            + " " + MetadataVersion.STREAM_STATE + "; finish the upgrade"));
+        }
+        AppendQueue.Pending pending = new AppendQueue.Pending(from, append, new CompletableFuture<>());
+        if (from.loop().inEventLoop()) {
+            queues(from).appends().add(pending, true);
+        } else {
+            from.loop().execute(() -> queues(from).appends().add(pending, true));
+        }
+        return pending.result();
+    }
+
+    /** Creates a topic with one partition. Returns true once this broker's metadata has it, or false if it already exists. */
+    CompletableFuture<Boolean> create(Sender from, String name, Map<String, String> configs) {
+        CreatableTopic topic =
+                new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) -1);
+        configs.forEach((key, value) -> topic.configs()
+                .add(new CreateTopicsRequestData.CreatableTopicConfig()
+                        .setName(key)
+                        .setValue(value)));
+        CreationQueue.Pending pending = new CreationQueue.Pending(from, topic, new CompletableFuture<>());
+        from.loop().execute(() -> queues(from).creations().add(pending));
+        return pending.result()
+                .thenApply(result -> succeeded(result.errorCode(), result.errorMessage(), Errors.TOPIC_ALREADY_EXISTS));
+    }
+
+    /** Deletes a topic, and returns whether it existed. Must be called on the sender's loop. */
+    CompletableFuture<Boolean> delete(Sender from, String name) {
+        DeleteTopicsRequestData request = new DeleteTopicsRequestData()
+                .setTimeoutMs(Requests.TIMEOUT_MS)
+                .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(name)));
+        return requests.send(from, request, DELETE_VERSION, 0).thenApply(reply -> {
+            from.throttle().accept(reply.throttleMs());
+            var result = ((DeleteTopicsResponseData) reply.body())
+                    .responses()
+                    .iterator()
+                    .next();
+            return succeeded(result.errorCode(), result.errorMessage(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        });
+    }
+
+    private static boolean succeeded(short errorCode, String message, Errors tolerated) {
+        Errors error = Errors.forCode(errorCode);
+        if (error != Errors.NONE && error != tolerated) {
+            throw error.exception(message);
+        }
+        return error == Errors.NONE;
+    }
+
+    private Queues queues(Sender from) {
+        return byLoop.computeIfAbsent(
+                from.loop(),
+                loop -> new Queues(new AppendQueue(loop, requests, images, producerIds), new CreationQueue(requests)));
+    }
+}

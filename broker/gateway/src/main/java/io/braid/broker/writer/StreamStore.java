@@ -1,0 +1,253 @@
+package io.braid.broker.writer;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.image.ClusterImage;
+import io.braid.image.StreamSettings;
+import io.braid.image.TopicImage;
+import io.braid.protocol.stream.StreamChange;
+import io.braid.protocol.stream.StreamStatus;
+import io.braid.protocol.stream.StreamStatus.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/**
+ * The operations on streams. A stream is a topic with one partition, whose leader decides every append, so this class has no state.
+ * Call each method on the sender's loop. Futures complete there, and fail with Kafka's exceptions.
+ */
+public final class StreamStore {
+    private static final int MAX_CREATE_ATTEMPTS = 4;
+
+    /** The protocol's clients send a batch only once it exceeds 1 MiB, which is Kafka's default limit. */
+    private static final String DEFAULT_MAX_MESSAGE_BYTES = Integer.toString(4 << 20);
+
+    private final SharedWriter writer;
+    private final MetadataSource metadata;
+    private final Authorizer authorizer;
+    private final Executor topicReaders;
+    private final Supplier<CompletableFuture<Boolean>> catchUp;
+    private final Function<TopicImage, CompletableFuture<?>> deleteExpired;
+    private final Predicate<String> hasSizeLimit;
+
+    /**
+     * @param catchUp returns true once this broker's metadata has all committed changes
+     * @param deleteExpired deletes the topic of an expired stream, which needs no permission
+     * @param hasSizeLimit returns whether an operator has configured the batch size for a topic name
+     */
+    public StreamStore(
+            SharedWriter writer,
+            MetadataSource metadata,
+            Authorizer authorizer,
+            Executor topicReaders,
+            Supplier<CompletableFuture<Boolean>> catchUp,
+            Function<TopicImage, CompletableFuture<?>> deleteExpired,
+            Predicate<String> hasSizeLimit) {
+        this.writer = writer;
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.topicReaders = topicReaders;
+        this.catchUp = catchUp;
+        this.deleteExpired = deleteExpired;
+        this.hasSizeLimit = hasSizeLimit;
+    }
+
+    /** Returns a stream's topic, even if another node has only just created it. Checks neither permissions nor expiry. */
+    public CompletableFuture<Optional<TopicImage>> find(Sender from, String name) {
+        return lookUp(from, name)
+                .thenCompose(
+                        topic -> topic.isPresent() ? CompletableFuture.completedFuture(topic) : findLatest(from, name));
+    }
+
+    private CompletableFuture<Optional<TopicImage>> findLatest(Sender from, String name) {
+        return catchUp.get()
+                .thenComposeAsync(
+                        current -> {
+                            if (!current) {
+                                throw Errors.BROKER_NOT_AVAILABLE.exception(
+                                        "no controller confirmed whether topic " + name + " exists; retry later");
+                            }
+                            return lookUp(from, name);
+                        },
+                        from.loop());
+    }
+
+    private CompletableFuture<Optional<TopicImage>> lookUp(Sender from, String name) {
+        ClusterImage image = metadata.image();
+        return !image.hasTopicFiles() || image.isTopicInMemory(name)
+                ? CompletableFuture.completedFuture(image.topic(name)).thenApply(StreamStore::requireStream)
+                : CompletableFuture.supplyAsync(() -> image.topic(name), topicReaders)
+                        .thenApplyAsync(StreamStore::requireStream, from.loop());
+    }
+
+    private static Optional<TopicImage> requireStream(Optional<TopicImage> found) {
+        if (found.isPresent()
+                && (found.get().partitionCount() > 1 || !found.get().storesUserRecords())) {
+            throw Errors.INVALID_TOPIC_EXCEPTION.exception(
+                    "topic " + found.get().name()
+                            + " is not a stream, because it is a view, is internal or has several partitions; use /v1/topics instead");
+        }
+        return found;
+    }
+
+    /**
+     * Creates a stream, or returns the existing one as a {@code DUPLICATE}, regardless of its settings. A retry completes a creation
+     * that failed before its values were stored.
+     */
+    public CompletableFuture<StreamResult> create(
+            Sender from,
+            String name,
+            String contentType,
+            OptionalLong ttlSeconds,
+            OptionalLong expiresAtMs,
+            List<byte[]> values,
+            boolean closed) {
+        boolean appends = closed || expiresAtMs.isPresent() || !values.isEmpty();
+        AclOperation needed = appends ? AclOperation.WRITE : AclOperation.DESCRIBE;
+        if (!authorizer.allowsOnTopic(from.caller(), needed, name)) {
+            return denied(needed, name);
+        }
+        StreamSettings settings = new StreamSettings(contentType, ttlSeconds, expiresAtMs.isPresent(), appends);
+        StreamChange initial =
+                StreamChange.initial(expiresAtMs.isPresent() ? Math.max(0, expiresAtMs.getAsLong()) : -1, closed);
+        return lookUp(from, name)
+                .thenCompose(known ->
+                        create(from, new Creation(name, settings, initial, values), known, MAX_CREATE_ATTEMPTS));
+    }
+
+    private record Creation(String name, StreamSettings settings, StreamChange initial, List<byte[]> values) {}
+
+    private CompletableFuture<StreamResult> create(
+            Sender from, Creation creation, Optional<TopicImage> known, int attemptsLeft) {
+        String name = creation.name();
+        CompletableFuture<StreamResult> attempt = known.isPresent()
+                ? initialize(from, known.get(), creation, false)
+                : writer.create(from, name, configsOf(creation))
+                        .thenCompose(
+                                created -> withStream(from, name, topic -> initialize(from, topic, creation, created)));
+        return attempt.thenCompose(result -> {
+            if (result.outcome() != Outcome.NOT_FOUND) {
+                return CompletableFuture.completedFuture(result);
+            }
+            if (attemptsLeft == 1) {
+                throw Errors.BROKER_NOT_AVAILABLE.exception("topic " + name + " is being deleted; retry later");
+            }
+            CompletableFuture<?> deleted = result.topic() == null ? catchUp.get() : deleteExpired.apply(result.topic());
+            return deleted.thenComposeAsync(
+                    done -> create(from, creation, Optional.empty(), attemptsLeft - 1), from.loop());
+        });
+    }
+
+    private Map<String, String> configsOf(Creation creation) {
+        Map<String, String> configs = creation.settings().toConfigs();
+        if (!hasSizeLimit.test(creation.name())) {
+            configs.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, DEFAULT_MAX_MESSAGE_BYTES);
+        }
+        return configs;
+    }
+
+    private CompletableFuture<StreamResult> initialize(
+            Sender from, TopicImage topic, Creation creation, boolean created) {
+        StreamSettings settings = StreamSettings.of(topic);
+        if (creation.settings().hasInitialAppend() && settings.equals(creation.settings())) {
+            return send(from, topic, creation.values(), creation.initial());
+        }
+        if (created && !settings.expires() && settings.equals(creation.settings())) {
+            return CompletableFuture.completedFuture(
+                    new StreamResult(topic, StreamStatus.stored(StreamChange.NONE, 0)));
+        }
+        return send(from, topic, List.of(), StreamChange.QUERY)
+                .thenApply(result ->
+                        created && settings.equals(creation.settings()) ? result : result.as(Outcome.DUPLICATE));
+    }
+
+    /**
+     * Appends one record per value, atomically with the change.
+     *
+     * @param contentType null to accept any
+     * @param values may be empty only if the change closes the stream
+     */
+    public CompletableFuture<StreamResult> append(
+            Sender from, String name, String contentType, List<byte[]> values, StreamChange change) {
+        if (!authorizer.allowsOnTopic(from.caller(), AclOperation.WRITE, name)) {
+            return denied(AclOperation.WRITE, name);
+        }
+        return withStream(
+                from,
+                name,
+                topic -> contentType == null || StreamSettings.of(topic).accepts(contentType)
+                        ? send(from, topic, values, change)
+                        : send(from, topic, List.of(), StreamChange.QUERY)
+                                .thenApply(result -> result.as(
+                                        result.status().closed() ? Outcome.CLOSED : Outcome.WRONG_CONTENT_TYPE)));
+    }
+
+    /** Returns a stream's committed status. With {@code touch}, it also restarts the time to live. */
+    public CompletableFuture<StreamResult> describe(Sender from, String name, boolean touch) {
+        return authorizer.allowsOnTopic(from.caller(), AclOperation.READ, name)
+                ? withStream(
+                        from,
+                        name,
+                        topic -> send(from, topic, List.of(), touch ? StreamChange.TOUCH : StreamChange.QUERY))
+                : denied(AclOperation.READ, name);
+    }
+
+    /** Deletes a stream, and returns whether its topic existed. */
+    public CompletableFuture<Boolean> delete(Sender from, String name) {
+        return authorizer.allowsOnTopic(from.caller(), AclOperation.DELETE, name)
+                ? find(from, name)
+                        .thenCompose(topic -> topic.isPresent()
+                                ? writer.delete(from, name)
+                                : CompletableFuture.completedFuture(false))
+                : denied(AclOperation.DELETE, name);
+    }
+
+    private CompletableFuture<StreamResult> withStream(
+            Sender from, String name, Function<TopicImage, CompletableFuture<StreamResult>> action) {
+        return find(from, name)
+                .thenCompose(topic -> topic.isPresent()
+                        ? action.apply(topic.get())
+                        : CompletableFuture.completedFuture(StreamResult.NOT_FOUND));
+    }
+
+    private CompletableFuture<StreamResult> send(
+            Sender from, TopicImage topic, List<byte[]> values, StreamChange change) {
+        long nowMs = metadata.runtime().wallMs();
+        List<SimpleRecord> records = new ArrayList<>(values.size());
+        for (byte[] value : values.isEmpty() ? List.of(new byte[0]) : values) {
+            records.add(new SimpleRecord(nowMs, value));
+        }
+        Append append =
+                Append.of(topic, 0, records).with(values.isEmpty() ? change.with(StreamChange.NO_MESSAGES) : change);
+        // An open stream continues after a marker, and a closed one ends before it.
+        int offsets = change.has(StreamChange.CLOSES) ? values.size() : records.size();
+        return writer.append(from, append).thenApply(response -> {
+            Optional<StreamStatus> status = StreamStatus.in(response);
+            Errors error = Errors.forCode(response.errorCode());
+            if (status.isPresent() || error == Errors.NONE) {
+                return new StreamResult(
+                        topic, status.orElseGet(() -> StreamStatus.stored(change, response.baseOffset() + offsets)));
+            }
+            if (error == Errors.UNKNOWN_TOPIC_ID || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                return StreamResult.NOT_FOUND;
+            }
+            throw error.exception(response.errorMessage());
+        });
+    }
+
+    private static <T> CompletableFuture<T> denied(AclOperation operation, String name) {
+        return CompletableFuture.failedFuture(
+                Errors.TOPIC_AUTHORIZATION_FAILED.exception("no " + operation + " permission on topic " + name));
+    }
+}

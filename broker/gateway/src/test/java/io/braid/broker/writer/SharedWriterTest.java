@@ -1,0 +1,146 @@
+package io.braid.broker.writer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.access.Caller;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.Placement;
+import io.braid.image.Placements;
+import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
+import io.braid.protocol.network.RequestContext;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+class SharedWriterTest {
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final List<RequestContext> sent = new ArrayList<>();
+    private long producerIds;
+    private final SharedWriter writer = new SharedWriter(
+            sent::add,
+            () -> ClusterImage.EMPTY,
+            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)));
+
+    @Test
+    void onlyTheAppendsOfOneHostShareARequest() {
+        var first = append("127.0.0.1", 1);
+        var second = append("127.0.0.1", 1);
+        var otherTopic = append("127.0.0.1", 2);
+        var otherHost = append("127.0.0.2", 1);
+
+        assertThat(respond(Errors.NONE)).containsExactly("1:0 x2", "1:0 x1");
+        assertThat(List.of(first, second, otherTopic))
+                .map(one -> one.join().baseOffset())
+                .containsExactly(10L, 11L, 10L);
+        assertThat(otherHost).isNotDone();
+        assertThat(sent.get(0).remoteAddress().getHostString()).isEqualTo("127.0.0.2");
+    }
+
+    @Test
+    void laterAppendDoesNotFenceOneInFlight() {
+        var slow = append("127.0.0.1", 1);
+        channel.runPendingTasks();
+        var concurrent = append("127.0.0.1", 1);
+
+        assertThat(respond(Errors.NONE)).containsExactly("1:0 x1");
+        assertThat(respond(Errors.NONE)).containsExactly("2:0 x1");
+        var later = append("127.0.0.1", 1);
+        assertThat(respond(Errors.NONE)).containsExactly("1:1 x1");
+        assertThat(List.of(slow, concurrent, later)).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void invalidRecordFailsOnlyItsOwnAppend() {
+        var bad = append("127.0.0.1", 1);
+        var good = append("127.0.0.1", 1);
+
+        respond(Errors.INVALID_RECORD);
+        respond(Errors.INVALID_RECORD);
+        respond(Errors.NONE);
+
+        assertThat(bad.join().errorCode()).isEqualTo(Errors.INVALID_RECORD.code());
+        assertThat(good.join().baseOffset()).isEqualTo(10);
+    }
+
+    @Test
+    void producerIdIsReplacedWhenItsEpochsAreExhausted() {
+        List<String> last = List.of();
+        for (int i = 0; i <= Short.MAX_VALUE; i++) {
+            var unused = append("127.0.0.1", 1);
+            last = respond(Errors.NONE);
+        }
+
+        assertThat(last).containsExactly("2:0 x1");
+    }
+
+    @Test
+    void concurrentCreationsShareARequestAndEachNameHasOneCreator() {
+        var created = Stream.of("a", "b", "a")
+                .map(name -> writer.create(sender("127.0.0.1"), name, Map.of()))
+                .toList();
+        channel.runPendingTasks();
+        CreateTopicsResponseData response = new CreateTopicsResponseData();
+        ((CreateTopicsRequestData) sent.get(0).body()).topics().forEach(topic -> response.topics()
+                .add(new CreatableTopicResult().setName(topic.name())));
+
+        sent.remove(0).reply(response);
+        channel.runPendingTasks();
+
+        assertThat(sent).isEmpty();
+        assertThat(created).map(CompletableFuture::join).containsExactly(true, true, false);
+    }
+
+    private Sender sender(String host) {
+        return new Sender(
+                new Caller(Principal.ANONYMOUS, "HTTP", new InetSocketAddress(host, 1), "http"),
+                channel.eventLoop(),
+                pauseMs -> {});
+    }
+
+    private CompletableFuture<PartitionProduceResponse> append(String host, int id) {
+        TopicImage topic = new TopicImage(
+                new Uuid(1, id), "t" + id, 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
+        return writer.append(sender(host), Append.of(topic, 0, List.of(new SimpleRecord(new byte[1]))));
+    }
+
+    /** Responds to the oldest request, and returns the producer id, epoch and record count of its batches. */
+    private List<String> respond(Errors error) {
+        channel.runPendingTasks();
+        RequestContext request = sent.remove(0);
+        List<String> batches = new ArrayList<>();
+        ProduceResponseData response = new ProduceResponseData();
+        for (TopicProduceData topic : ((ProduceRequestData) request.body()).topicData()) {
+            var batch = ((MemoryRecords) topic.partitionData().get(0).records()).firstBatch();
+            batches.add(batch.producerId() + ":" + batch.producerEpoch() + " x" + batch.countOrNull());
+            response.responses()
+                    .add(new TopicProduceResponse()
+                            .setTopicId(topic.topicId())
+                            .setPartitionResponses(List.of(new PartitionProduceResponse()
+                                    .setErrorCode(error.code())
+                                    .setBaseOffset(error == Errors.NONE ? 10 : -1))));
+        }
+        request.reply(response);
+        channel.runPendingTasks();
+        return batches;
+    }
+}

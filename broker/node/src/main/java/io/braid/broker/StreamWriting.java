@@ -1,0 +1,52 @@
+package io.braid.broker;
+
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.config.TopicDefaultKeys;
+import io.braid.broker.config.TopicKeys;
+import io.braid.broker.gateway.Gateway;
+import io.braid.broker.handler.ProducerIds;
+import io.braid.broker.shard.StreamExpiry;
+import io.braid.broker.writer.SharedWriter;
+import io.braid.broker.writer.StreamStore;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.TopicImage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Wires a node's shared writer and its stream store together. */
+record StreamWriting(SharedWriter writer, StreamStore store) {
+    static StreamWriting of(BrokerContext node, Gateway gateway) {
+        SharedWriter writer =
+                new SharedWriter(gateway, node.metadata()::image, new ProducerIds(node.id(), node.metadata())::next);
+        StreamStore store = new StreamStore(
+                writer,
+                node.metadata(),
+                node.authorizer(),
+                node.pools().topicReaders(),
+                // Schemas are metadata, so their barrier covers topics too.
+                () -> node.schemas().catchUp().handle((table, failure) -> failure == null),
+                topic -> deleteExpired(node, topic),
+                name -> hasSizeLimit(node, name));
+        return new StreamWriting(writer, store);
+    }
+
+    private static boolean hasSizeLimit(BrokerContext node, String topic) {
+        ClusterImage image = node.metadata().image();
+        ConfigKey<Integer> key = TopicDefaultKeys.MESSAGE_MAX_BYTES;
+        return node.values().isSet(key.name())
+                || image.config(ClusterImage.BROKER_RESOURCE, "").containsKey(key.name())
+                || image.config(ClusterImage.BROKER_RESOURCE, Integer.toString(node.id()))
+                        .containsKey(key.name())
+                || image.prefixRules().settings(topic, Configs.EMPTY).containsKey(TopicKeys.MAX_MESSAGE_BYTES.name());
+    }
+
+    private static CompletableFuture<?> deleteExpired(BrokerContext node, TopicImage topic) {
+        if (!node.config().topics().deleteEnabled()) {
+            throw Errors.TOPIC_DELETION_DISABLED.exception("stream " + topic.name()
+                    + " has expired, but delete.topic.enable=false keeps it; use another name");
+        }
+        return StreamExpiry.delete(node.metadata(), List.of(topic.id()));
+    }
+}

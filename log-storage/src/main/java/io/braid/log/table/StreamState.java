@@ -1,0 +1,151 @@
+package io.braid.log.table;
+
+import io.braid.log.state.StateValue;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.NamedProducer;
+import io.braid.protocol.stream.StreamChange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of all {@link StreamChange}s of a partition. It is stored with the partition's offsets, and so outlives the records.
+ * Immutable.
+ *
+ * @param flags {@link #INITIALIZED} and {@link #CLOSED_BY_PRODUCER}
+ * @param closedAt the final offset, or -1 while the stream is open
+ * @param expiresAtMs the fixed expiry time, or -1
+ * @param usedUntilMs an upper bound of the time of the last use, or 0 if the time to live has not started
+ * @param producers the named producers, most recent first
+ */
+@SuppressWarnings("ArrayRecordComponent") // never modified
+public record StreamState(
+        int flags, long closedAt, long expiresAtMs, long usedUntilMs, byte[] streamSeq, List<NamedProducer> producers) {
+    public static final StreamState NONE = new StreamState(0, -1, -1, 0, new byte[0], List.of());
+
+    /** A further producer replaces the one that has been idle the longest. */
+    public static final int MAX_PRODUCERS = 1000;
+
+    private static final int INITIALIZED = 1;
+    private static final int CLOSED_BY_PRODUCER = 2;
+
+    @SuppressWarnings("ReferenceEquality") // every change creates another object
+    public boolean isNone() {
+        return this == NONE;
+    }
+
+    public boolean isClosed() {
+        return closedAt >= 0;
+    }
+
+    public boolean isInitialized() {
+        return (flags & INITIALIZED) != 0;
+    }
+
+    public boolean wasClosedBy(NamedProducer producer) {
+        return (flags & CLOSED_BY_PRODUCER) != 0 && producers.indexOf(producer) == 0;
+    }
+
+    /** Returns the last append of a named producer. */
+    public Optional<NamedProducer> producer(long id) {
+        for (NamedProducer producer : producers) {
+            if (producer.id() == id) {
+                return Optional.of(producer);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the estimated memory of this object. */
+    public int heapBytes() {
+        return isNone() ? 0 : 112 + streamSeq.length + 44 * producers.size();
+    }
+
+    StreamState usedUntil(long timeMs) {
+        return new StreamState(flags, closedAt, expiresAtMs, timeMs, streamSeq, producers);
+    }
+
+    /** Returns the state after a flagged batch. Replaying any suffix of a partition's batches yields the same state again. */
+    public StreamState after(ByteBuffer buffer, int batch) {
+        int bodyBytes = BatchHeader.sizeInBytes(buffer, batch) - BatchHeader.SIZE;
+        if (BatchHeader.count(buffer, batch) == 0 && bodyBytes > 0) {
+            byte[] body = new byte[bodyBytes];
+            buffer.get(batch + BatchHeader.SIZE, body);
+            try {
+                return read(new StateValue().wrap(body, 0, bodyBytes));
+            } catch (IndexOutOfBoundsException e) {
+                return this; // The source of a mirror link can send any bytes.
+            }
+        }
+        StreamChange change = StreamChange.in(buffer, batch);
+        if (change.isNone()) {
+            return this;
+        }
+        boolean closes = change.has(StreamChange.CLOSES);
+        return new StreamState(
+                flags
+                        | (change.has(StreamChange.INITIAL) ? INITIALIZED : 0)
+                        | (closes && change.producer() != null ? CLOSED_BY_PRODUCER : 0),
+                closes ? StreamChange.closedAt(buffer, batch) : closedAt,
+                Math.max(expiresAtMs, change.expiresAtMs()),
+                usedUntilMs,
+                change.streamSeq().length > 0 ? change.streamSeq() : streamSeq,
+                change.producer() == null ? producers : withFirst(change.producer()));
+    }
+
+    private List<NamedProducer> withFirst(NamedProducer newest) {
+        List<NamedProducer> all = new ArrayList<>(producers.size() + 1);
+        all.add(newest);
+        for (NamedProducer other : producers) {
+            if (other.id() != newest.id() && all.size() < MAX_PRODUCERS) {
+                all.add(other);
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Returns a batch that takes this state to a copy of the partition, where the time to live restarts. No client can parse the
+     * batch, so it must be stored below the log start offset.
+     *
+     * @param header the header of an empty batch
+     */
+    public ByteBuffer carriedBy(ByteBuffer header) {
+        byte[] body = usedUntil(0).write(new StateValue()).toArray();
+        ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE + body.length)
+                .put(header)
+                .put(body)
+                .flip();
+        BatchHeader.setUncompressed(batch, 0, 0, batch.limit());
+        BatchHeader.set(batch, 0, (short) StreamChange.BATCH_FLAG, -1);
+        return batch;
+    }
+
+    /** Like {@link #carriedBy}, for a new batch directly below a log start offset. */
+    public ByteBuffer carriedBelow(long logStartOffset) {
+        ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+        BatchHeader.write(header, 0, BatchHeader.SIZE, logStartOffset - 1, 0, logStartOffset - 1, -1, -1, 0);
+        return carriedBy(header);
+    }
+
+    /** Appends the varints flags, final offset + 1, expiry time + 1 and time of use, the counted producers, and the stream sequence. */
+    StateValue write(StateValue value) {
+        value.put(flags).put(closedAt + 1).put(expiresAtMs + 1).put(usedUntilMs).put(producers.size());
+        producers.forEach(
+                producer -> value.put(producer.id()).put(producer.epoch()).put(producer.sequence()));
+        return value.put(new StateValue().wrap(streamSeq, 0, streamSeq.length));
+    }
+
+    static StreamState read(StateValue value) {
+        int flags = (int) value.get();
+        long closedAt = value.get() - 1;
+        long expiresAtMs = value.get() - 1;
+        long usedUntilMs = value.get();
+        List<NamedProducer> producers = new ArrayList<>();
+        for (long left = value.get(); left > 0; left--) {
+            producers.add(new NamedProducer(value.get(), value.get(), value.get()));
+        }
+        return new StreamState(flags, closedAt, expiresAtMs, usedUntilMs, value.toArray(), List.copyOf(producers));
+    }
+}

@@ -1,0 +1,116 @@
+package io.braid.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.log.config.LogFormats;
+import io.braid.log.entry.EntryBatch;
+import io.braid.log.table.CopyNote;
+import io.braid.log.table.StreamState;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.NamedProducer;
+import io.braid.protocol.stream.StreamChange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+
+/** Checks the state of streams in recovery and truncation. */
+class StreamStateLogTest extends CompactedLog {
+    @Test
+    void stateSurvivesACheckpointBeforeTheBrokerKnowsItsMetadataVersion() {
+        change(0, StreamChange.initial(5000, false));
+        use(0, 777);
+        change(1, StreamChange.of(new NamedProducer(-3, 1L << 52, 4), new byte[] {'a'}, true));
+        List<StreamState> before = states();
+
+        log.config = log.config.withState(log.config.state(), LogFormats.compatible());
+        log.kill(root.resolve("killed"));
+        log.reopen();
+
+        assertThat(before.get(0).usedUntilMs()).isEqualTo(777);
+        assertThat(before.get(1).closedAt()).isEqualTo(1);
+        assertThat(states()).usingRecursiveComparison().isEqualTo(before);
+    }
+
+    @Test
+    void truncationRestoresTheEarlierStates() throws IOException {
+        Random random = new Random(1);
+        log.log.onCommitted(0);
+        for (int round = 0; round < 20; round++) {
+            changeRandomly(random);
+            List<StreamState> before = states();
+            long lsn = log.log.nextLsn();
+            changeRandomly(random);
+            change(0, StreamChange.of(null, null, true));
+            if (random.nextBoolean()) {
+                EntryBatch entries = new EntryBatch();
+                entries.addTopicDeleted(COMPACTED, 1, 0);
+                log.append(entries);
+            }
+
+            log.log.truncateTo(lsn, log.nowMs);
+
+            assertThat(states()).usingRecursiveComparison().isEqualTo(before);
+        }
+    }
+
+    @Test
+    void carrierHasPinnedBytesAndRestartsTheTimeToLive() {
+        change(0, StreamChange.initial(9, false));
+        change(0, StreamChange.of(new NamedProducer(5, 6, 7), new byte[] {'a'}, true));
+        StreamState unused = states().get(0);
+        use(0, 777);
+
+        ByteBuffer carrier = states().get(0).carriedBelow(2);
+        append(1, carrier);
+
+        assertThat(HexFormat.of().formatHex(Utils.toArray(carrier), BatchHeader.SIZE, carrier.limit()))
+                .isEqualTo("03030a000105060761");
+        assertThat(states().get(1)).usingRecursiveComparison().isEqualTo(unused);
+    }
+
+    @Test
+    void leastRecentProducerIsForgottenAtTheLimit() {
+        for (int id = 0; id <= StreamState.MAX_PRODUCERS; id++) {
+            change(0, StreamChange.of(new NamedProducer(id, 0, 0), null, false));
+        }
+        log.reopen();
+
+        assertThat(states().get(0).producer(0)).isEmpty();
+        assertThat(states().get(0).producers()).hasSize(StreamState.MAX_PRODUCERS);
+    }
+
+    private void changeRandomly(Random random) {
+        for (int i = 0; i < 4; i++) {
+            int partition = random.nextInt(2);
+            switch (random.nextInt(3)) {
+                case 0 -> use(partition, 1 + random.nextInt(1000));
+                case 1 -> change(partition, StreamChange.NONE);
+                default ->
+                    change(
+                            partition,
+                            StreamChange.of(new NamedProducer(random.nextInt(3), 0, random.nextInt(99)), null, false));
+            }
+        }
+    }
+
+    private void change(int partition, StreamChange change) {
+        ByteBuffer batch = change.batch(1, (short) 0, List.of(record("k", "v")));
+        BatchHeader.setBaseOffset(batch, 0, log.log.partitions().nextOffset(row(partition)));
+        BatchHeader.setLeaderEpoch(batch, 0, 0);
+        append(partition, batch);
+    }
+
+    private void use(int partition, long untilMs) {
+        EntryBatch entries = new EntryBatch();
+        entries.addCopyNote(COMPACTED, 1, partition, 0, CopyNote.ofStreamUse(untilMs));
+        log.append(entries);
+    }
+
+    private List<StreamState> states() {
+        return List.of(log.log.partitions().stream(row(0)), log.log.partitions().stream(row(1)));
+    }
+}
