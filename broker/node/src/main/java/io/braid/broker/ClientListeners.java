@@ -20,6 +20,8 @@ import io.braid.broker.http.api.HttpApi;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.quota.ClientThrottle;
+import io.braid.broker.reader.ReaderServices;
+import io.braid.broker.reader.SharedReader;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
@@ -59,6 +61,7 @@ final class ClientListeners implements Component {
 
     // Null until the listeners are bound.
     private Gateway gateway;
+    private SharedReader reader;
     private RequestHandler chain;
 
     ClientListeners(
@@ -104,6 +107,13 @@ final class ClientListeners implements Component {
     void bind(HandlerTable table, List<ReservedPort> ports, NodeSecurity security, EventLoopGroup group)
             throws IOException {
         gateway = createGateway(table, security);
+        reader = new SharedReader(new ReaderServices(
+                gateway,
+                node.metadata(),
+                node.authorizer(),
+                caller -> data.quotas().readQuota(caller.principal().name(), caller.clientId()),
+                node.clients().sessionHeap(),
+                node.pools().readers()));
         ResponseLimits responses =
                 new ResponseLimits(node.runtime(), node.clients().responses(), table);
         ClientThrottle throttle = new ClientThrottle(
@@ -186,7 +196,7 @@ final class ClientListeners implements Component {
 
     /** Opens the REST API, once the listeners are bound. */
     HttpApi openHttp(NodeSecurity security) throws IOException {
-        http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway));
+        http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway, reader));
         registry.open(http.get().admin()::serve);
         if (streams.isPresent()) {
             streams.get().open(http.get(), security.streams());
@@ -207,6 +217,7 @@ final class ClientListeners implements Component {
         http.ifPresent(open -> open.dispatcher().close());
         servers.forEach(ProtocolServer::close);
         if (gateway != null) {
+            reader.close();
             gateway.close();
         }
         streams.ifPresent(StreamListener::close);

@@ -40,6 +40,7 @@ import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
 import io.braid.broker.metrics.NodeGauges;
 import io.braid.broker.metrics.TrafficHistory;
+import io.braid.broker.reader.SharedReader;
 import io.braid.broker.schema.HttpTransport;
 import io.braid.broker.schema.RegistryConfig;
 import io.braid.broker.schema.SchemaRegistry;
@@ -65,11 +66,16 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
     private static final int THREADS = 2;
 
     static HttpInterface open(
-            BrokerContext node, Supplier<Map<String, Long>> storedBytes, Passwords passwords, Gateway gateway) {
+            BrokerContext node,
+            Supplier<Map<String, Long>> storedBytes,
+            Passwords passwords,
+            Gateway gateway,
+            SharedReader reader) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
         RecordSchemas schemas = new RecordSchemas(cluster, node.schemas(), registry(node));
-        List<Route> data = dataRoutes(cluster, schemas);
+        RecordRoutes records = new RecordRoutes(cluster, schemas, reader);
+        List<Route> data = dataRoutes(cluster, schemas, records);
         List<Route> routes = routes(
                 cluster,
                 node.metrics().history(),
@@ -90,13 +96,14 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
                 node.authorizer(),
                 memoryBytes(config),
                 node.clients().messages());
+        data.replaceAll(records::forApplications);
         return new HttpInterface(admin, data, dispatcher, login);
     }
 
     /** Returns the routes that both listeners serve. */
-    static List<Route> dataRoutes(Cluster cluster, RecordSchemas schemas) {
+    static List<Route> dataRoutes(Cluster cluster, RecordSchemas schemas, RecordRoutes records) {
         List<Route> data = new ArrayList<>(new WorkerRoutes(cluster, schemas).routes());
-        data.addAll(new RecordRoutes(cluster, schemas).routes());
+        data.addAll(records.routes());
         return data;
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.http.record.RecordRoutes;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -23,8 +24,12 @@ class HttpDescriptionTest {
     void descriptionMatchesTheRoutes() throws IOException {
         Map<String, Set<String>> routes = new TreeMap<>();
         Cluster cluster = new Cluster(1, null, null);
-        for (Route route :
-                HttpInterface.routes(cluster, null, false, Map::of, HttpInterface.dataRoutes(cluster, null))) {
+        for (Route route : HttpInterface.routes(
+                cluster,
+                null,
+                false,
+                Map::of,
+                HttpInterface.dataRoutes(cluster, null, new RecordRoutes(cluster, null, null)))) {
             routes.put(
                     route.method().toLowerCase(Locale.ROOT) + " " + route.template(),
                     new TreeSet<>(route.parameters()));

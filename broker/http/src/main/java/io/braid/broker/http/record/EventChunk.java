@@ -9,6 +9,9 @@ import java.util.Set;
 
 /** Encodes the server-sent events that a stream writes together. Used by one thread at a time. */
 final class EventChunk {
+    /** A comment, which detects whether the client has disconnected. */
+    static final String HEARTBEAT = ":\n\n";
+
     private static final int MAX_BYTES = 256 << 10;
 
     private final RecordQuery query;
@@ -31,9 +34,26 @@ final class EventChunk {
     }
 
     private void add(String cursor, String event, JsonBody data) {
-        addText("id: " + query.tag().appendTo(cursor) + "\nevent: " + event + "\ndata: ");
-        Response.write(data, bytes);
-        addText("\n\n");
+        addText("id: " + query.tag().appendTo(cursor) + "\n");
+        write(event, data, bytes);
+    }
+
+    /** Encodes an event that leaves the client's position unchanged. */
+    static byte[] withoutId(String event, JsonBody data) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        write(event, data, out);
+        return out.toByteArray();
+    }
+
+    private static void write(String event, JsonBody data, ByteArrayOutputStream out) {
+        out.writeBytes(("event: " + event + "\ndata: ").getBytes(StandardCharsets.UTF_8));
+        Response.write(data, out);
+        out.write('\n');
+        out.write('\n');
+    }
+
+    void addEvents(byte[] encoded) {
+        bytes.writeBytes(encoded);
     }
 
     void addText(String text) {

@@ -1,5 +1,7 @@
 package io.braid.broker.http.record;
 
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
@@ -7,6 +9,15 @@ import java.util.function.LongConsumer;
 interface EventFeed {
     /** The size of the records to request at a time. */
     int FETCH_BYTES = 256 << 10;
+
+    /** The longest wait for events. */
+    int HEARTBEAT_MS = 10_000;
+
+    /** Creates a feed that follows partitions from their offsets. */
+    @FunctionalInterface
+    interface ByOffset {
+        EventFeed open(Map<Integer, Long> positions, Set<ScanWarning> warnings);
+    }
 
     /** Adds an event that reports only the current position. */
     void addPosition(EventChunk chunk);
@@ -22,4 +33,7 @@ interface EventFeed {
     default long heldBytes() {
         return 0;
     }
+
+    /** Releases the feed. Runs on the event loop, as does {@link #next}. */
+    default void close() {}
 }

@@ -6,25 +6,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * Streams the existing records of a key from the index. It then fetches new records by offset, or polls the index if the
+ * Streams the existing records of a key from the index. It then follows the shared reader, or polls the index if the
  * read is wide. Used by one thread at a time.
  */
 final class KeyFeed implements EventFeed {
     private static final long POLL_MS = 250;
 
-    private final KeyScan scan;
     private final RecordSource source;
     private final RecordQuery query;
-    private final RecordDecoder decoder;
+    private final ByOffset live;
+    private KeyScan scan; // null once the stream has caught up
     private Set<ScanWarning> reported = Set.of();
     private EventFeed byOffset; // null until the stream has caught up
+    private boolean closed;
     private EventChunk unsent; // null unless the memory budget has rejected it
 
-    KeyFeed(KeyScan scan, RecordSource source, RecordQuery query, RecordDecoder decoder) {
+    KeyFeed(KeyScan scan, RecordSource source, RecordQuery query, ByOffset live) {
         this.scan = scan;
         this.source = source;
         this.query = query;
-        this.decoder = decoder;
+        this.live = live;
     }
 
     @Override
@@ -57,16 +58,27 @@ final class KeyFeed implements EventFeed {
                     return charged(chunk, charge);
                 })
                 .exceptionallyCompose(failure -> KeySource.needsScan(failure) && !query.scans()
-                        ? fetch(charge)
+                        ? CompletableFuture.completedFuture(charge).thenComposeAsync(this::fetch, source.eventLoop())
                         : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<EventChunk> fetch(LongConsumer charge) {
+        if (closed) {
+            return CompletableFuture.completedFuture(new EventChunk(query));
+        }
         if (byOffset == null) {
-            byOffset = new PartitionFeed(
-                    source, query, decoder, scan.positions(), reported.isEmpty() ? scan.warnings() : Set.of());
+            byOffset = live.open(scan.positions(), reported.isEmpty() ? scan.warnings() : Set.of());
+            scan = null;
         }
         return byOffset.next(charge);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        if (byOffset != null) {
+            byOffset.close();
+        }
     }
 
     /** Keeps the chunk if the charge fails with an {@link HttpError}, because the scan has passed its records. */

@@ -43,7 +43,7 @@ final class KeyFilterReading {
     private CompletableFuture<Optional<Response>> finish(ConcurrencyLimiter readings) {
         return isComplete()
                 ? respond()
-                : readings.submit(call.caller().principal(), this::readRest).thenCompose(done -> respond());
+                : readings.submit(call.holder(), this::readRest).thenCompose(done -> respond());
     }
 
     private CompletableFuture<Void> readRest() {

@@ -7,8 +7,10 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,16 +28,36 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
                 .exceptionally(KeyFilters::scanInstead);
     }
 
-    CompletableFuture<Optional<EventFeed>> feed() {
+    CompletableFuture<Optional<EventFeed>> feed(EventFeed.ByOffset live) {
         if (!usesIndex()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return KeyScan.open(new KeySource(call), source, query, decoder, true)
                 .thenCompose(scan -> scan.keyExists()
                         .thenApply(exists -> exists || !mayBeEncoded()
-                                ? Optional.<EventFeed>of(new KeyFeed(scan, source, query, decoder))
+                                ? Optional.<EventFeed>of(new KeyFeed(scan, source, query, live))
                                 : Optional.<EventFeed>empty()))
                 .exceptionally(KeyFilters::scanInstead);
+    }
+
+    /** Returns the bytes of every matching key that names no schema, unless the filter matches several. */
+    Optional<byte[]> storedKey() {
+        return query.filter()
+                .exactKey()
+                .filter(key -> decoder.display().keys() == RecordDisplay.KeyFormat.TEXT
+                        && !decoder.display().payloads());
+    }
+
+    /** Returns the partition that has all matching records, if the topic guarantees one and the start is valid there. */
+    OptionalInt home() {
+        KeyPlacement placement = source.topic().keyPlacement();
+        return storedKey().isPresent()
+                        && !mayBeEncoded()
+                        && placement.partitionCount() > 1
+                        && placement.isHomeComplete()
+                        && !query.inPartition(0).scans()
+                ? OptionalInt.of(placement.home(storedKey().get()))
+                : OptionalInt.empty();
     }
 
     private boolean usesIndex() {

@@ -109,7 +109,7 @@ final class KeyReading {
         return source.load(query.withLimits(query.maxRecords(), KeySource.SMALL_BYTES), decoder)
                 .thenCompose(pages -> complete.test(pages)
                         ? CompletableFuture.completedFuture(respond.apply(pages))
-                        : readings.submit(call.caller().principal(), () -> readPage(query, respond))
+                        : readings.submit(call.holder(), () -> readPage(query, respond))
                                 .exceptionallyCompose(failure -> {
                                     KeySource.requireOverQuota(failure);
                                     return call.client()
@@ -136,7 +136,7 @@ final class KeyReading {
                 return CompletableFuture.completedFuture(
                         history(forward.keys().get(0), reversed(newest, count), false, limit));
             }
-            return readings.submit(call.caller().principal(), () -> rewind(backward, newest.page(), count)
+            return readings.submit(call.holder(), () -> rewind(backward, newest.page(), count)
                     .thenCompose(start -> readPage(
                             forward.from(start), all -> history(forward.keys().get(0), all.get(0), false, limit))));
         });

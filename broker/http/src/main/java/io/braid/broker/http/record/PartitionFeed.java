@@ -1,133 +1,168 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.api.HttpError;
-import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import io.braid.broker.http.api.Client;
+import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Subscription;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import org.apache.kafka.common.protocol.Errors;
+import java.util.function.Supplier;
+import org.apache.kafka.common.record.internal.Record;
 
-/** Follows a few partitions by their offsets. Used by one thread at a time. */
+/** Encodes the pages of a subscription to the shared reader. Owned by the connection's event loop, except while it encodes a large page. */
 final class PartitionFeed implements EventFeed {
-    private static final int MAX_WAIT_MS = 10_000;
+    /** The estimated size of an event without its record, and of each partition in its id. */
+    private static final int EVENT_BYTES = 128;
 
-    private final RecordSource source;
+    private static final int POSITION_BYTES = 8;
+
+    private final Client client;
     private final RecordQuery query;
     private final RecordDecoder decoder;
-    private final Map<Integer, Long> positions;
-    private boolean outOfRange;
-    private int rounds;
+    private final String format;
+    private final Function<Map<Integer, Long>, Subscription> subscribe;
+    private Subscription subscription; // null until the stream has started
+    private Map<Integer, Long> start; // null afterward
     private Set<ScanWarning> unsent;
+    /** The sum of the offsets that the client knows. A map would be most of an idle stream's memory. */
+    private long sentSum;
 
+    /** @param format equal for the streams that encode the same records as the same events */
     PartitionFeed(
-            RecordSource source,
+            Client client,
             RecordQuery query,
             RecordDecoder decoder,
-            Map<Integer, Long> positions,
+            String format,
+            Function<Map<Integer, Long>, Subscription> subscribe,
+            Map<Integer, Long> start,
             Set<ScanWarning> warnings) {
-        this.source = source;
+        this.client = client;
         this.query = query;
         this.decoder = decoder;
-        this.positions = new TreeMap<>(positions);
+        this.format = format;
+        this.subscribe = subscribe;
+        this.start = start;
         this.unsent = warnings;
-    }
-
-    static CompletableFuture<EventFeed> open(RecordSource source, RecordQuery query, RecordDecoder decoder) {
-        return RecordReading.range(source, query.start(), query.partitions())
-                .thenApply(range -> new PartitionFeed(
-                        source,
-                        query,
-                        decoder,
-                        range.from(),
-                        ScanWarning.ofClamping(query.start().positions(), range.from())));
+        this.sentSum = sum(start);
     }
 
     @Override
     public void addPosition(EventChunk chunk) {
-        chunk.addPosition(Positions.text(positions), positions);
+        chunk.addPosition(Positions.text(start), start);
     }
 
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
-        CompletableFuture<Void> ready = outOfRange ? clamp() : CompletableFuture.completedFuture(null);
-        return ready.thenCompose(done -> source.fetch(positions, FETCH_BYTES, unsent.isEmpty() ? MAX_WAIT_MS : 0))
-                .thenCompose(all -> decoder.prepare(all, positions, charge))
-                .thenApply(all -> encodeWithinBudget(all, charge));
-    }
-
-    private CompletableFuture<Void> clamp() {
-        Map<Integer, Long> before = Map.copyOf(positions);
-        return source.clamp(positions).thenRun(() -> {
-            outOfRange = false;
-            unsent = ScanWarning.ofClamping(before, positions);
-        });
-    }
-
-    private EventChunk encodeWithinBudget(List<Fetched> all, LongConsumer charge) {
-        Map<Integer, Long> before = Map.copyOf(positions);
-        EventChunk chunk = encode(all);
-        try {
-            charge.accept(chunk.size());
+        if (!unsent.isEmpty()) {
+            EventChunk chunk = new EventChunk(query);
+            chunk.addWarnings(Positions.text(start), unsent);
             unsent = Set.of();
-        } catch (HttpError e) {
-            positions.putAll(before);
-            throw e;
+            return CompletableFuture.completedFuture(chunk);
+        }
+        if (subscription == null) {
+            subscription = subscribe.apply(start);
+            start = null;
+        }
+        return subscription
+                .next(HEARTBEAT_MS)
+                .thenCompose(page ->
+                        page.isPresent() ? onPage(page.get(), charge) : CompletableFuture.completedFuture(progress()));
+    }
+
+    /** Reports the records of other keys as read, so that a reconnecting client need not search them. */
+    private EventChunk progress() {
+        EventChunk chunk = new EventChunk(query);
+        Map<Integer, Long> positions = subscription.positions();
+        if (sum(positions) != sentSum) {
+            sentSum = sum(positions);
+            chunk.addPosition(Positions.text(positions), positions);
         }
         return chunk;
     }
 
-    private EventChunk encode(List<Fetched> all) {
+    private CompletableFuture<EventChunk> onPage(Page page, LongConsumer charge) {
+        Map<Integer, Long> positions = subscription.positions();
+        long bytes =
+                page.sizeInBytes() + (long) page.records().size() * (EVENT_BYTES + POSITION_BYTES * positions.size());
+        boolean plain = bytes <= FETCH_BYTES && !decoder.decodesAny(page.records());
+        Supplier<EventChunk> encoding = () -> {
+            if (!plain || positions.size() > 1) {
+                return encode(page, positions, plain);
+            }
+            positions.put(page.partition(), page.next());
+            EventChunk chunk = new EventChunk(query);
+            chunk.addEvents(
+                    page.encoded(format, same -> encode(same, positions, true).toByteArray()));
+            return chunk;
+        };
+        CompletableFuture<EventChunk> encoded = plain && bytes <= KeySource.SMALL_BYTES
+                ? CompletableFuture.completedFuture(encoding.get())
+                : CompletableFuture.runAsync(() -> charge.accept(page.heapBytes()), Runnable::run)
+                        .thenCompose(charged -> client.offLoop(
+                                () -> decoder.prepare(page.records()).thenApply(ready -> encoding.get())))
+                        .whenCompleteAsync((chunk, failure) -> {}, client.eventLoop());
+        return encoded.thenApply(chunk -> {
+                    charge.accept(chunk.size());
+                    sentSum = sum(positions);
+                    return chunk;
+                })
+                .whenComplete((chunk, failure) -> {
+                    long next = positions.get(page.partition());
+                    if (failure != null || next < page.next()) {
+                        subscription.putBack(failure == null ? page.startingAt(next) : page);
+                    }
+                });
+    }
+
+    /** Encodes all of a page, or else as much as fits a chunk, and advances the positions. */
+    private EventChunk encode(Page page, Map<Integer, Long> positions, boolean all) {
         EventChunk chunk = new EventChunk(query);
-        if (!unsent.isEmpty()) {
-            chunk.addWarnings(Positions.text(positions), unsent);
+        int partition = page.partition();
+        positions.put(partition, page.from());
+        if (page.overtaken() || page.truncated()) {
+            chunk.addWarnings(
+                    Positions.text(positions),
+                    Set.of(page.overtaken() ? ScanWarning.RECORDS_DELETED : ScanWarning.LOG_TRUNCATED));
         }
-        Errors problem = Errors.NONE;
-        boolean moved = false;
-        List<Fetched> inTurn = new ArrayList<>(all);
-        Collections.rotate(inTurn, rounds++); // otherwise the first partitions would starve the others
-        for (Fetched fetched : inTurn) {
-            if (fetched.error() == Errors.OFFSET_OUT_OF_RANGE) {
-                outOfRange = true;
-            } else if (fetched.error() != Errors.NONE) {
-                problem = fetched.error();
-            } else if (chunk.hasRoom()) {
-                int partition = fetched.partition();
-                long before = positions.get(partition);
-                long next = RecordScan.forEach(
-                        fetched,
-                        before,
-                        record -> {
-                            positions.put(partition, record.offset() + 1);
-                            if (query.filter().matches(record, decoder)) {
-                                chunk.addRecord(
-                                        Positions.text(positions),
-                                        RecordReading.stored(partition, record, query.maxValue(), decoder)
-                                                .orPlaceholder());
-                            }
-                            return chunk.hasRoom() && decoder.hasTime();
-                        },
-                        (offset, timestampMs, size) -> {
-                            positions.put(partition, offset + 1);
-                            chunk.addRecord(
-                                    Positions.text(positions),
-                                    StoredRecord.large(partition, offset, timestampMs, size));
-                        });
-                positions.put(partition, next);
-                moved |= next > before;
+        for (Record record : page.records()) {
+            positions.put(partition, record.offset() + 1);
+            if (query.filter().matches(record, decoder)) {
+                chunk.addRecord(
+                        Positions.text(positions),
+                        RecordReading.stored(partition, record, query.maxValue(), decoder)
+                                .orPlaceholder());
+            }
+            if (!all && !(chunk.hasRoom() && decoder.hasTime())) {
+                return chunk;
             }
         }
-        if (chunk.size() == 0 && moved) {
-            addPosition(chunk); // the filter matched no record
-            // If there are events to send, the next fetch reports the error again.
-        } else if (chunk.size() == 0 && problem != Errors.NONE) {
-            throw HttpError.of(problem);
+        for (Page.Oversized batch : page.oversized()) {
+            positions.put(partition, batch.offset() + 1);
+            chunk.addRecord(
+                    Positions.text(positions),
+                    StoredRecord.large(partition, batch.offset(), batch.timestampMs(), batch.sizeBytes()));
+        }
+        positions.put(partition, page.next());
+        if (chunk.size() == 0) {
+            chunk.addPosition(Positions.text(positions), positions); // the filter matched no record
         }
         return chunk;
+    }
+
+    private static long sum(Map<Integer, Long> positions) {
+        long sum = 0;
+        for (long offset : positions.values()) {
+            sum += offset;
+        }
+        return sum;
+    }
+
+    @Override
+    public void close() {
+        if (subscription != null) {
+            subscription.close();
+        }
     }
 }

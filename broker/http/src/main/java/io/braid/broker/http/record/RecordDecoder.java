@@ -100,6 +100,22 @@ final class RecordDecoder {
                                 || encodedValue(record).isPresent());
     }
 
+    /** Returns whether any fetched record names a schema that this decoder would look up. */
+    boolean decodesAny(Fetched fetched) {
+        boolean[] found = {false};
+        if (isActive()) {
+            RecordScan.forEach(
+                    fetched,
+                    0,
+                    record -> {
+                        found[0] = decodesAny(List.of(record));
+                        return !found[0];
+                    },
+                    (offset, timestampMs, size) -> {});
+        }
+        return found[0];
+    }
+
     boolean isActive() {
         return registry.isPresent() && registry.get().isActive();
     }

@@ -1,71 +1,86 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.EventStream;
-import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
-import java.util.concurrent.CompletionException;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Streams records as server-sent events as they arrive. Each event id holds the reader's position in all partitions, so
- * the reader can resume on any node after the last event it received, without gaps or duplicates. Used by one thread at
- * a time.
+ * the reader can resume on any node after the last event it received, without gaps or duplicates. Owned by the
+ * connection's event loop.
  */
 final class RecordEventStream {
     private static final Logger LOG = LoggerFactory.getLogger(RecordEventStream.class);
-
     private static final long RETRY_MS = 300;
 
-    private final RecordSource source;
+    private final Client client;
+    private final EventExecutor loop;
     private final Lease memory;
     private final EventFeed feed;
     private final EventStream stream;
-    private final BooleanSupplier outdated;
-
-    private RecordEventStream(
-            RecordSource source, Lease memory, EventFeed feed, EventStream stream, BooleanSupplier outdated) {
-        this.source = source;
-        this.memory = memory;
-        this.feed = feed;
-        this.stream = stream;
-        this.outdated = outdated;
-    }
+    private final Runnable check;
+    private final boolean explainsEnd;
 
     /**
-     * Returns the response that starts the stream.
-     *
-     * @param outdated whether the topic was deleted or has new partitions; the stream then ends, and the client
-     *     must reconnect
-     * @param authorized whether the client may still read the topic; an ACL can be deleted while a fetch waits for
-     *     records
+     * @param check throws an {@link HttpError} if the stream must end; runs before each chunk
+     * @param explainsEnd whether the last event has the error, which the client otherwise receives when it reconnects
      */
-    static Response open(
-            RecordSource source,
-            Lease memory,
-            RecordQuery query,
-            EventFeed feed,
-            BooleanSupplier outdated,
-            BooleanSupplier authorized) {
-        return Response.events(stream -> {
-            stream.sendOnlyWhile(authorized);
-            EventChunk first = new EventChunk(query);
-            first.addText("retry: 1000\n");
-            feed.addPosition(first);
-            new RecordEventStream(source, memory, feed, stream, outdated).send(first);
-        });
+    RecordEventStream(Call call, EventFeed feed, EventStream stream, Runnable check, boolean explainsEnd) {
+        this.client = call.client();
+        this.loop = call.request().peer().loop();
+        this.memory = call.memory();
+        this.feed = feed;
+        this.stream = stream;
+        this.check = check;
+        this.explainsEnd = explainsEnd;
+    }
+
+    void start(EventChunk first) {
+        stream.onClose(feed::close);
+        onResult(first, null);
+    }
+
+    private void onResult(EventChunk chunk, Throwable failure) {
+        if (!loop.inEventLoop()) {
+            loop.execute(() -> onResult(chunk, failure));
+            return;
+        }
+        if (stream.closed()) {
+            return;
+        }
+        try {
+            check.run();
+        } catch (HttpError e) {
+            end(stream, e, explainsEnd);
+            return;
+        }
+        if (failure == null) {
+            send(chunk);
+        } else if (Errors.maybeUnwrapException(failure) instanceof HttpError rejection && rejection.isRetriable()) {
+            memory.resize(feed.heldBytes());
+            retryAfter(RETRY_MS);
+        } else {
+            end(stream, failure, explainsEnd);
+        }
     }
 
     private void send(EventChunk chunk) {
         if (chunk.size() == 0) {
-            chunk.addText(":\n\n"); // a heartbeat detects whether the client has disconnected
+            chunk.addText(EventChunk.HEARTBEAT);
         }
         var unused = stream.send(chunk.toByteArray()).thenRun(() -> {
             memory.resize(feed.heldBytes());
-            int pauseMs = source.takeThrottleMs();
+            int pauseMs = client.takeThrottleMs();
             if (pauseMs == 0) {
                 next();
             } else {
@@ -75,37 +90,34 @@ final class RecordEventStream {
     }
 
     private void next() {
-        if (stream.closed()) {
-            return;
+        if (!stream.closed()) {
+            var unused = CompletableFuture.completedFuture(feed)
+                    .thenCompose(open -> open.next(memory::resize))
+                    .whenComplete(this::onResult);
         }
-        if (outdated.getAsBoolean()) {
-            stream.end();
-            return;
-        }
-        var unused = feed.next(memory::resize).whenComplete((chunk, failure) -> {
-            if (failure == null) {
-                send(chunk);
-            } else {
-                onFailure(failure instanceof CompletionException ? failure.getCause() : failure);
-            }
-        });
     }
 
-    /** Retries retriable errors, such as leader changes and node restarts, for as long as the client is connected. */
-    private void onFailure(Throwable cause) {
-        if (cause instanceof HttpError rejection && rejection.isRetriable()) {
-            memory.resize(feed.heldBytes());
-            retryAfter(RETRY_MS);
-            return;
+    static void end(EventStream stream, Throwable failure, boolean explains) {
+        Throwable cause = Errors.maybeUnwrapException(failure);
+        if (cause instanceof ApiException) {
+            cause = HttpError.of(Errors.forException(cause), cause.getMessage());
         }
-        // The latter occurs during shutdown.
-        if (!(cause instanceof HttpError || cause instanceof RejectedExecutionException)) {
-            LOG.error("event=follow_failed topic={}", source.topic().name(), cause);
+        if (cause instanceof HttpError error) {
+            if (explains) {
+                var unused = stream.send(EventChunk.withoutId("end", out -> {
+                    out.writeStartObject();
+                    out.writeStringField("code", error.code());
+                    out.writeStringField("message", error.getMessage());
+                    out.writeEndObject();
+                }));
+            }
+        } else if (!(cause instanceof RejectedExecutionException)) { // occurs during shutdown
+            LOG.error("event=follow_failed", cause);
         }
-        stream.end(); // the client receives the error when it reconnects
+        stream.end();
     }
 
     private void retryAfter(long ms) {
-        source.after(ms).execute(this::next);
+        var unused = loop.schedule(this::next, ms, TimeUnit.MILLISECONDS);
     }
 }

@@ -52,6 +52,16 @@ final class RecordMerge {
         return wanted;
     }
 
+    /** Returns whether {@link #wanted} has a partition. */
+    boolean wantsMore() {
+        for (PartitionBuffer lane : buffers.values()) {
+            if (lane.waiting.isEmpty() && !lane.atEnd()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the number of buffered records of a partition. */
     int waiting(int partition) {
         return buffers.get(partition).waiting.size();
@@ -75,14 +85,19 @@ final class RecordMerge {
 
     /** Removes and returns the buffered record with the earliest timestamp. */
     Optional<StoredRecord> poll() {
-        Optional<PartitionBuffer> first = buffers.values().stream()
-                .filter(lane -> !lane.waiting.isEmpty())
-                .min(Comparator.comparing(lane -> lane.waiting.element(), BY_TIME));
-        return first.map(lane -> {
-            StoredRecord record = lane.waiting.remove();
-            heldBytes -= record.heldBytes();
-            return record;
-        });
+        PartitionBuffer first = null;
+        for (PartitionBuffer lane : buffers.values()) {
+            if (!lane.waiting.isEmpty()
+                    && (first == null || BY_TIME.compare(lane.waiting.element(), first.waiting.element()) < 0)) {
+                first = lane;
+            }
+        }
+        if (first == null) {
+            return Optional.empty();
+        }
+        StoredRecord record = first.waiting.remove();
+        heldBytes -= record.heldBytes();
+        return Optional.of(record);
     }
 
     /** Returns the offset at which to resume in each partition. */

@@ -4,6 +4,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
+import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.RangeSet;
 import java.util.List;
@@ -100,7 +101,7 @@ record RecordQuery(
 
         /** Returns whether a scan starts over instead of at this position. */
         boolean repeatsInScan() {
-            return fromSource || !positions.isEmpty();
+            return fromSource || positions.values().stream().anyMatch(offset -> offset > 0);
         }
 
         /** A scan starts over, because its positions in the source's shards have no meaning here. */
@@ -113,9 +114,28 @@ record RecordQuery(
      * Parses a query. If the position refers to a deleted topic of the same name, the read starts at the beginning.
      *
      * @param last the id of the last event that a reconnecting client received
+     * @param wholeValues whether values are truncated only on request
      */
-    static RecordQuery of(Query query, TopicImage topic, TopicTag tag, Optional<String> last, long nowMs) {
-        RangeSet partitions = selection(query, topic);
+    static RecordQuery of(
+            Query query, TopicImage topic, TopicTag tag, Optional<String> last, long nowMs, boolean wholeValues) {
+        return of(query, topic.name(), selection(query, topic), tag, last, nowMs, wholeValues);
+    }
+
+    /** Rejects the parameters that are invalid for any topic, except for the partitions. */
+    static void checkWithoutTopic(Query query, String topic, Optional<String> last, long nowMs) {
+        var unusedDisplay = RecordDisplay.of(query);
+        var unusedQuery =
+                of(query, topic, RangeSet.range(0, 1), new TopicTag("", Optional.empty(), false), last, nowMs, true);
+    }
+
+    private static RecordQuery of(
+            Query query,
+            String topic,
+            RangeSet partitions,
+            TopicTag tag,
+            Optional<String> last,
+            long nowMs,
+            boolean wholeValues) {
         String from = last.orElseGet(() -> query.text("from", "earliest"));
         Start start;
         if (tag.isStale(from)) {
@@ -138,13 +158,19 @@ record RecordQuery(
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
                 query.number("maxBytes", DEFAULT_SCAN_BYTES, 1, MAX_SCAN_BYTES),
-                query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
+                wholeValues
+                        ? query.number("maxValue", Fetched.MAX_BYTES, 0, Fetched.MAX_BYTES)
+                        : query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
     }
 
-    /** Returns whether a query may use the key index, and is short enough to parse on the event loop. */
-    static boolean isShortKeyFilter(Query query) {
-        return query.text("key").isPresent()
-                && query.text("partition", "").length() + query.text("from", "").length() < 256;
+    RecordQuery inPartition(int partition) {
+        return new RecordQuery(
+                RangeSet.range(partition, partition + 1), start, tag, filter, format, limit, maxBytes, maxValue);
+    }
+
+    /** Returns whether a query is short enough to parse on the event loop. */
+    static boolean isShort(Query query) {
+        return query.text("partition", "").length() + query.text("from", "").length() < 256;
     }
 
     /** Returns the cursor of a wide read through the key index: a time until it has found offsets, or else those. */
@@ -196,7 +222,7 @@ record RecordQuery(
         return partitions;
     }
 
-    private static Start start(String from, RangeSet partitions, TopicImage topic, long nowMs) {
+    private static Start start(String from, RangeSet partitions, String topic, long nowMs) {
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
@@ -214,8 +240,8 @@ record RecordQuery(
         }
         if (from.matches("[0-9]{1,18}")) {
             if (partitions.size() > 1) {
-                throw HttpError.invalid("from=" + from + " is an offset in a single partition, but topic "
-                        + topic.name() + " has several; select one with partition=");
+                throw HttpError.invalid("from=" + from + " is an offset in a single partition, but topic " + topic
+                        + " has several; select one with partition=");
             }
             return Start.at(StartKind.OFFSET, Long.parseLong(from));
         }

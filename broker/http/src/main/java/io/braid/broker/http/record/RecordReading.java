@@ -1,10 +1,12 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.StoredRecord.Bytes;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
@@ -32,11 +35,16 @@ final class RecordReading {
 
     static final long MAX_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The limit for partitions whose read starts on the event loop. */
+    private static final int FEW_PARTITIONS = 16;
+
+    private final Call call;
+    private final ConcurrencyLimiter readings;
     private final RecordSource source;
     private final RecordQuery query;
     private final RecordDecoder decoder;
     private final RecordPage page;
-    private final long startNs;
+    private long startNs;
     private RecordMerge merge;
     private long scannedBytes;
     private long scannedRecords;
@@ -45,22 +53,99 @@ final class RecordReading {
     private Set<ScanWarning> warnings = Set.of();
     private int nextBytes = FIRST_BYTES;
 
-    private RecordReading(RecordSource source, RecordQuery query, RecordDecoder decoder) {
+    /** @param readings limits the reads that are not small */
+    RecordReading(
+            Call call, ConcurrencyLimiter readings, RecordSource source, RecordQuery query, RecordDecoder decoder) {
+        this.call = call;
+        this.readings = readings;
         this.source = source;
         this.query = query;
         this.decoder = decoder;
-        this.startNs = source.runtime().nowNs();
+
         this.page = new RecordPage(query);
     }
 
-    static CompletableFuture<Response> read(RecordSource source, RecordQuery query, RecordDecoder decoder) {
-        RecordReading reading = new RecordReading(source, query, decoder);
-        return range(source, query.start(), query.partitions()).thenCompose(range -> {
-            reading.fromStart = range.fromStart();
-            reading.warnings = ScanWarning.ofClamping(query.start().positions(), range.from());
-            reading.merge = new RecordMerge(range.from(), range.ends());
-            return reading.step();
+    /** Fetches immediately if the query has offsets, because the response also reveals the range of each partition. */
+    CompletableFuture<Response> read() {
+        RecordQuery.Start start = query.start();
+        boolean hasOffsets =
+                switch (start.kind()) {
+                    case EARLIEST, OFFSET, POSITIONS -> !start.fromSource();
+                    default -> false;
+                };
+        if (!hasOffsets || source.topic().isView() || query.selection().size() > FEW_PARTITIONS) {
+            return resolveAndRead();
+        }
+        Map<Integer, Long> from = new TreeMap<>();
+        query.partitions()
+                .forEach(partition -> from.put(partition, start.positions().getOrDefault(partition, start.number())));
+        Supplier<CompletableFuture<Response>> first =
+                () -> source.fetchOnLoop(from, Math.min(query.maxBytes(), FIRST_BYTES), all -> onFirstFetch(from, all));
+        return isOnLoop()
+                ? first.get()
+                : CompletableFuture.completedFuture(first).thenComposeAsync(Supplier::get, source.eventLoop());
+    }
+
+    private CompletableFuture<Response> onFirstFetch(Map<Integer, Long> from, List<Fetched> all) {
+        Map<Integer, Long> ends = new TreeMap<>();
+        fromStart = true;
+        for (Fetched fetched : all) {
+            if (fetched.end() >= from.get(fetched.partition())) {
+                ends.put(fetched.partition(), fetched.end());
+            }
+            fromStart &= fetched.logStart() == from.get(fetched.partition());
+        }
+        if (ends.size() < from.size() || RecordSource.isWithheld(all, from)) {
+            return resolveAndRead();
+        }
+        merge = new RecordMerge(from, ends);
+        nextBytes = 2 * FIRST_BYTES;
+        List<Fetched> found = all.stream().filter(one -> one.sizeBytes() > 0).toList();
+        if (found.isEmpty()) {
+            return CompletableFuture.completedFuture(toResponse());
+        }
+        if (!isOnLoop() || found.stream().anyMatch(decoder::decodesAny)) {
+            return holding(
+                    found.stream().mapToLong(one -> one.batches().capacity()).sum(),
+                    () -> decoder.prepare(found, from, RecordDecoder.UNCHARGED)
+                            .thenAccept(this::buffer)
+                            .thenCompose(taken -> step()));
+        }
+        decoder.restartClock();
+        buffer(found);
+        long bytes = merge.heldBytes();
+        return fillPage() ? CompletableFuture.completedFuture(toResponse()) : holding(bytes, this::step);
+    }
+
+    /** Continues in a turn. If the budget has no room for the records meanwhile, the read starts over in that turn. */
+    private CompletableFuture<Response> holding(long bytes, Supplier<CompletableFuture<Response>> rest) {
+        try {
+            call.memory().add(bytes);
+        } catch (HttpError e) {
+            return new RecordReading(call, readings, source, query, decoder).resolveAndRead();
+        }
+        return inTurn(rest);
+    }
+
+    private CompletableFuture<Response> resolveAndRead() {
+        return inTurn(() -> range(source, query.start(), query.partitions()).thenCompose(range -> {
+            fromStart = range.fromStart();
+            warnings = ScanWarning.ofClamping(query.start().positions(), range.from());
+            merge = new RecordMerge(range.from(), range.ends());
+            return step();
+        }));
+    }
+
+    private CompletableFuture<Response> inTurn(Supplier<CompletableFuture<Response>> work) {
+        return readings.submit(call.holder(), () -> {
+            startNs = source.runtime().nowNs();
+            return CompletableFuture.completedFuture(work)
+                    .thenComposeAsync(Supplier::get, call.client().executor());
         });
+    }
+
+    private boolean isOnLoop() {
+        return call.request().peer().loop().inEventLoop();
     }
 
     /** The offsets between which a read finds records, and whether it starts at the first record of all partitions. */
@@ -115,18 +200,21 @@ final class RecordReading {
         });
     }
 
-    private CompletableFuture<Response> step() {
-        Map<Integer, Long> wanted = merge.wanted();
-        while (wanted.isEmpty() && !page.isFull()) {
+    /** Moves buffered records to the page. Returns false if it needs another fetch. */
+    private boolean fillPage() {
+        while (!page.isFull() && !merge.wantsMore()) {
             Optional<StoredRecord> next = merge.poll();
             if (next.isEmpty()) {
-                return CompletableFuture.completedFuture(toResponse());
+                return true;
             }
             page.add(next.get());
-            wanted = merge.wanted();
         }
+        return page.isFull();
+    }
+
+    private CompletableFuture<Response> step() {
         long left = query.maxBytes() - scannedBytes;
-        if (page.isFull()) {
+        if (fillPage()) {
             return CompletableFuture.completedFuture(toResponse());
         }
         if (left <= 0
@@ -144,7 +232,7 @@ final class RecordReading {
         }
         int bytes = (int) Math.min(left, nextBytes);
         nextBytes = Math.min(LARGEST_BYTES, nextBytes * 2);
-        return source.fetch(wanted, bytes, 0)
+        return source.fetch(merge.wanted(), bytes, 0)
                 .thenCompose(all -> decoder.prepare(all, merge.wanted(), RecordDecoder.UNCHARGED))
                 .thenAccept(this::buffer)
                 .exceptionally(this::endIfOverQuota)

@@ -1,6 +1,5 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.access.Caller;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -9,6 +8,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
+import io.braid.broker.reader.SharedReader;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -36,11 +36,13 @@ public final class RecordRoutes {
 
     private final Cluster cluster;
     private final RecordSchemas schemas;
+    private final SharedReader reader;
     private final ProducerIdPool writers = new ProducerIdPool();
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
     private final RecordBodies bodies;
 
-    public RecordRoutes(Cluster cluster, RecordSchemas schemas) {
+    public RecordRoutes(Cluster cluster, RecordSchemas schemas, SharedReader reader) {
+        this.reader = reader;
         this.cluster = cluster;
         this.schemas = schemas;
         this.bodies = new RecordBodies(schemas);
@@ -50,7 +52,7 @@ public final class RecordRoutes {
         List<Route> routes = new ArrayList<>(new KeyRoutes(cluster, schemas, bodies, writers, readings).routes());
         Collections.addAll(
                 routes,
-                new Route("GET", RECORDS, RecordQuery.PARAMETERS, this::read, RecordQuery::isShortKeyFilter),
+                readRoute(false),
                 Route.get(
                         RECORDS + "/{partition}/{offset}",
                         this::readOne,
@@ -62,15 +64,25 @@ public final class RecordRoutes {
         return routes;
     }
 
-    private CompletableFuture<Response> read(Call call) {
+    /** Returns the variant of a route for {@code stream.listener}. */
+    public Route forApplications(Route route) {
+        return route.method().equals("GET") && route.template().equals(RECORDS) ? readRoute(true) : route;
+    }
+
+    private Route readRoute(boolean forApplications) {
+        RecordStreams streams = new RecordStreams(cluster, schemas, reader, readings, forApplications);
+        return new Route("GET", RECORDS, RecordQuery.PARAMETERS, call -> read(call, streams), RecordQuery::isShort);
+    }
+
+    private CompletableFuture<Response> read(Call call, RecordStreams streams) {
         boolean follows = call.request().method().equals("GET")
                 && call.request().header(HttpHeaderNames.ACCEPT).orElse("").contains("text/event-stream");
         return follows
-                ? call.client().offLoop(() -> follow(call, cluster.topic(call)))
-                : cluster.withTopic(call, topic -> readPage(call, topic));
+                ? call.client().offLoop(() -> streams.open(call))
+                : cluster.withTopic(call, topic -> readPage(call, topic, streams.forApplications()));
     }
 
-    private CompletableFuture<Response> readPage(Call call, TopicImage topic) {
+    private CompletableFuture<Response> readPage(Call call, TopicImage topic, boolean wholeValues) {
         RecordSource source = new RecordSource(call.client(), topic);
         RecordDecoder decoder = RecordDecoder.of(call, schemas);
         TopicTag tag = TopicTag.of(topic, cluster.image());
@@ -82,48 +94,19 @@ public final class RecordRoutes {
                 topic,
                 tag,
                 Optional.empty(),
-                call.client().runtime().wallMs());
+                call.client().runtime().wallMs(),
+                wholeValues);
         return new KeyFilters(call, cluster, source, query, decoder)
                 .page(readings)
-                .thenCompose(page -> page.isPresent()
-                        ? CompletableFuture.completedFuture(page.get())
-                        : readings.submit(call.caller().principal(), () -> call.client()
-                                .offLoop(() -> query.scans()
-                                        ? ScanReading.read(scanSource(call, topic, query), query, decoder)
-                                        : RecordReading.read(source, query, decoder))));
-    }
-
-    private CompletableFuture<Response> follow(Call call, TopicImage topic) {
-        RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas);
-        TopicTag tag = TopicTag.of(topic, cluster.image());
-        Optional<String> last =
-                call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
-        boolean all = call.query().text("partition", "").isEmpty();
-        Caller caller = call.caller();
-        if (!cluster.authorizer().allowsRead(caller, topic)) {
-            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to read topic " + topic.name());
-        }
-        RecordQuery query = RecordQuery.of(
-                call.query(), topic, tag, last, call.client().runtime().wallMs());
-        CompletableFuture<EventFeed> opened = new KeyFilters(call, cluster, source, query, decoder)
-                .feed()
-                .thenCompose(indexed -> indexed.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> query.scans()
-                                ? readings.submit(
-                                        caller.principal(),
-                                        () -> ScanFeed.open(scanSource(call, topic, query), query, decoder))
-                                : PartitionFeed.open(source, query, decoder)));
-        return opened.thenApply(feed -> RecordEventStream.open(
-                source,
-                call.memory(),
-                query,
-                feed,
-                () -> cluster.image()
-                        .topic(topic.id())
-                        .map(now -> all && now.partitionCount() != topic.partitionCount())
-                        .orElse(true),
-                () -> cluster.authorizer().allowsRead(caller, topic)));
+                .thenCompose(page -> {
+                    if (page.isPresent()) {
+                        return CompletableFuture.completedFuture(page.get());
+                    }
+                    return query.scans()
+                            ? readings.submit(call.holder(), () -> call.client()
+                                    .offLoop(() -> ScanReading.read(scanSource(call, topic, query), query, decoder)))
+                            : new RecordReading(call, readings, source, query, decoder).read();
+                });
     }
 
     private ScanSource scanSource(Call call, TopicImage topic, RecordQuery query) {
@@ -144,7 +127,7 @@ public final class RecordRoutes {
         RecordSource source = new RecordSource(call.client(), topic);
         RecordDecoder decoder = RecordDecoder.of(call, schemas);
         Map<Integer, Long> position = Map.of((int) partition, offset);
-        return readings.submit(call.caller().principal(), () -> source.fetch(position, 1, 0)
+        return readings.submit(call.holder(), () -> source.fetch(position, 1, 0)
                 .thenCompose(fetched -> decoder.prepare(fetched, position, RecordDecoder.UNCHARGED))
                 .thenApply(fetched -> {
                     for (Fetched one : fetched) {

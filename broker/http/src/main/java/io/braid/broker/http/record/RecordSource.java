@@ -190,7 +190,7 @@ public final class RecordSource {
     }
 
     /** Returns whether the response has neither records nor errors, although a partition has records to read. */
-    private static boolean isWithheld(List<Fetched> fetched, Map<Integer, Long> positions) {
+    static boolean isWithheld(List<Fetched> fetched, Map<Integer, Long> positions) {
         return fetched.stream()
                         .allMatch(one -> one.error() == Errors.NONE
                                 && !one.batches().hasRemaining()
@@ -199,7 +199,24 @@ public final class RecordSource {
                         .anyMatch(one -> positions.getOrDefault(one.partition(), Long.MAX_VALUE) < one.end());
     }
 
+    /** Fetches once without waiting. Continues on the event loop only if the records are cheap to decode. */
+    <T> CompletableFuture<T> fetchOnLoop(
+            Map<Integer, Long> positions, int maxBytes, Function<List<Fetched>, CompletableFuture<T>> then) {
+        return client.requestOnLoop(request(positions, maxBytes, 0), FETCH_VERSION)
+                .thenCompose(message -> {
+                    FetchResponseData response = (FetchResponseData) message;
+                    return Fetched.isCheap(response)
+                            ? then.apply(copy(response))
+                            : client.offLoop(() -> then.apply(copy(response)));
+                });
+    }
+
     private CompletableFuture<List<Fetched>> fetchOnce(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
+        return client.request(request(positions, maxBytes, maxWaitMs), FETCH_VERSION, FetchResponseData.class)
+                .thenApply(RecordSource::copy);
+    }
+
+    private FetchRequestData request(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
         FetchTopic requested = new FetchTopic().setTopicId(topic.id());
         int share = Math.max(MIN_PARTITION_BYTES, maxBytes / positions.size());
         positions.forEach((partition, offset) -> requested
@@ -208,20 +225,20 @@ public final class RecordSource {
                         .setPartition(partition)
                         .setFetchOffset(offset)
                         .setPartitionMaxBytes(share)));
-        FetchRequestData request = new FetchRequestData()
+        return new FetchRequestData()
                 .setMaxWaitMs(maxWaitMs)
                 .setMinBytes(maxWaitMs == 0 ? 0 : 1)
                 .setMaxBytes(maxBytes)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setSessionEpoch(NO_SESSION_EPOCH)
                 .setTopics(List.of(requested));
-        return client.request(request, FETCH_VERSION, FetchResponseData.class).thenApply(response -> {
-            List<Fetched> fetched = new ArrayList<>();
-            response.responses()
-                    .forEach(one -> one.partitions().forEach(partition -> fetched.add(Fetched.of(partition))));
-            HttpError.check(response.errorCode(), "");
-            return fetched;
-        });
+    }
+
+    private static List<Fetched> copy(FetchResponseData response) {
+        List<Fetched> fetched = new ArrayList<>();
+        response.responses().forEach(one -> one.partitions().forEach(partition -> fetched.add(Fetched.of(partition))));
+        HttpError.check(response.errorCode(), "");
+        return fetched;
     }
 
     /**
@@ -243,6 +260,10 @@ public final class RecordSource {
             }
             return times;
         });
+    }
+
+    Executor eventLoop() {
+        return client.eventLoop();
     }
 
     NodeRuntime runtime() {

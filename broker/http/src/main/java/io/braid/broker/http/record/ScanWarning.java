@@ -14,7 +14,10 @@ enum ScanWarning {
     RECORDS_REPEATED(
             "Earlier records may appear, because a partition has moved, the cluster has failed over, or the last record read was deleted."),
     RECORDS_DELETED("Records after the cursor were deleted before they were read."),
-    LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist.");
+    LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist."),
+    TOPIC_MISSING("The topic does not exist. Its records follow when it is created."),
+    TOPIC_RECREATED(
+            "The position belongs to a deleted topic, so the stream starts at the beginning of the current one.");
 
     private final String message;
 
