@@ -1,5 +1,8 @@
 package io.braid.broker.reader;
 
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,7 @@ public final class Page {
     public record Oversized(long offset, long timestampMs, int sizeBytes) {}
 
     /** The properties that the parts of a page inherit. Each part retains the entire fetched buffer. */
-    private record Origin(int partition, long logStart, long end, int heapBytes) {}
+    private record Origin(int partition, long logStart, long end, long closedAt, int heapBytes) {}
 
     private final Origin origin;
     private final long requested;
@@ -44,7 +47,7 @@ public final class Page {
     static Page nearest(int partition, long requested, long logStart, long end) {
         long from = Math.max(logStart, Math.min(requested, end));
         return new Page(
-                new Origin(partition, logStart, end, OBJECT_BYTES),
+                new Origin(partition, logStart, end, -1, OBJECT_BYTES),
                 requested == SharedReader.LATEST ? from : requested,
                 from,
                 from,
@@ -75,14 +78,32 @@ public final class Page {
                     return bytes[0] < maxBytes;
                 },
                 (offset, timestampMs, size) -> oversized.add(new Oversized(offset, timestampMs, size)));
+        long next = Math.min(scanned, limit[0]);
         int heapBytes = OBJECT_BYTES + bytes[0] + fetched.batches().capacity();
         return new Page(
-                new Origin(fetched.partition(), fetched.logStart(), fetched.end(), heapBytes),
+                new Origin(
+                        fetched.partition(),
+                        fetched.logStart(),
+                        fetched.end(),
+                        findClosure(fetched.batches(), next),
+                        heapBytes),
                 from,
                 from,
-                Math.min(scanned, limit[0]),
+                next,
                 records,
                 oversized);
+    }
+
+    private static long findClosure(ByteBuffer batches, long next) {
+        for (int at = batches.position();
+                at + BatchHeader.SIZE <= batches.limit() && BatchHeader.lastOffset(batches, at) < next;
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            long closedAt = StreamChange.closedAt(batches, at);
+            if (closedAt >= 0) {
+                return closedAt;
+            }
+        }
+        return -1;
     }
 
     public int partition() {
@@ -121,6 +142,11 @@ public final class Page {
     /** Returns the last stable offset at the time of the fetch. */
     public long end() {
         return origin.end();
+    }
+
+    /** Returns the final offset of a stream that this page closes, or else -1. */
+    public long closedAt() {
+        return origin.closedAt();
     }
 
     public boolean atEnd() {
