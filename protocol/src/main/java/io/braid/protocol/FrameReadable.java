@@ -2,6 +2,7 @@ package io.braid.protocol;
 
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
+import io.braid.protocol.stream.StreamStatus;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -138,6 +139,7 @@ public class FrameReadable implements Readable {
                 || tag == KeyCondition.TAG
                 || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG
+                || tag == StreamStatus.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)
                 || tag == RANGES_TAG

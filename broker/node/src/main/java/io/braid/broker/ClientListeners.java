@@ -62,6 +62,7 @@ final class ClientListeners implements Component {
     // Null until the listeners are bound.
     private Gateway gateway;
     private SharedReader reader;
+    private StreamWriting writing;
     private RequestHandler chain;
 
     ClientListeners(
@@ -107,6 +108,7 @@ final class ClientListeners implements Component {
     void bind(HandlerTable table, List<ReservedPort> ports, NodeSecurity security, EventLoopGroup group)
             throws IOException {
         gateway = createGateway(table, security);
+        writing = StreamWriting.of(node, gateway);
         reader = new SharedReader(new ReaderServices(
                 gateway,
                 node.metadata(),
@@ -196,7 +198,7 @@ final class ClientListeners implements Component {
 
     /** Opens the REST API, once the listeners are bound. */
     HttpApi openHttp(NodeSecurity security) throws IOException {
-        http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway, reader));
+        http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway, reader, writing));
         registry.open(http.get().admin()::serve);
         if (streams.isPresent()) {
             streams.get().open(http.get(), security.streams());

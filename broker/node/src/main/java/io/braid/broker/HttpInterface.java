@@ -70,11 +70,12 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
             Supplier<Map<String, Long>> storedBytes,
             Passwords passwords,
             Gateway gateway,
-            SharedReader reader) {
+            SharedReader reader,
+            StreamWriting writing) {
         NodeConfig config = node.config();
         Cluster cluster = new Cluster(node.id(), node.metadata(), node.authorizer());
         RecordSchemas schemas = new RecordSchemas(cluster, node.schemas(), registry(node));
-        RecordRoutes records = new RecordRoutes(cluster, schemas, reader);
+        RecordRoutes records = new RecordRoutes(cluster, schemas, reader, writing.writer());
         List<Route> data = dataRoutes(cluster, schemas, records);
         List<Route> routes = routes(
                 cluster,

@@ -33,7 +33,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -128,27 +127,7 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Saves the default's extra stage, because fetches also take this path. */
     @Override
     public <R extends ApiMessage> CompletableFuture<R> request(ApiMessage request, int version, Class<R> type) {
-        return request(OptionalInt.empty(), request, version, 0, type);
-    }
-
-    /**
-     * Sends idempotent batches, whose bytes count toward quotas. Retries once on NOT_ENOUGH_REPLICAS, because a
-     * partition on which the producer's state has expired accepts only the second attempt. The other partitions
-     * recognize the resent batches as duplicates.
-     */
-    public <R extends ApiMessage> CompletableFuture<R> send(
-            ApiMessage request, int version, int recordBytes, Class<R> type) {
-        return request(OptionalInt.empty(), request, version, recordBytes, type)
-                .thenCompose(response -> lacksReplicas(response)
-                        ? request(OptionalInt.empty(), request, version, recordBytes, type)
-                        : CompletableFuture.completedFuture(response));
-    }
-
-    private static boolean lacksReplicas(ApiMessage response) {
-        return response instanceof ProduceResponseData produced
-                && produced.responses().stream()
-                        .flatMap(topic -> topic.partitionResponses().stream())
-                        .anyMatch(partition -> partition.errorCode() == Errors.NOT_ENOUGH_REPLICAS.code());
+        return request(OptionalInt.empty(), request, version, type);
     }
 
     public RequestSender broker(int id) {
@@ -170,14 +149,14 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Sends a request to a specific broker. */
     public <R extends ApiMessage> CompletableFuture<R> requestFromBroker(
             int broker, ApiMessage request, int version, Class<R> type) {
-        return request(OptionalInt.of(broker), request, version, 0, type);
+        return request(OptionalInt.of(broker), request, version, type);
     }
 
     private <R extends ApiMessage> CompletableFuture<R> request(
-            OptionalInt broker, ApiMessage request, int version, int bytes, Class<R> type) {
+            OptionalInt broker, ApiMessage request, int version, Class<R> type) {
         Pending pending = new Pending();
         RequestContext context =
-                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, bytes, pending);
+                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, 0, pending);
         connection.eventLoop().execute(() -> pending.submit(context, broker));
         return pending.future.thenApplyAsync(type::cast, threads);
     }

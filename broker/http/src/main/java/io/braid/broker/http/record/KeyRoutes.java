@@ -7,6 +7,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -31,11 +32,7 @@ import org.apache.kafka.common.utils.Utils;
  * @param readings limits the reads that are not small
  */
 record KeyRoutes(
-        Cluster cluster,
-        RecordSchemas schemas,
-        RecordBodies bodies,
-        ProducerIdPool writers,
-        ConcurrencyLimiter readings) {
+        Cluster cluster, RecordSchemas schemas, RecordBodies bodies, SharedWriter writer, ConcurrencyLimiter readings) {
     private static final String TOPIC = "/v1/topics/{topic}";
     private static final Set<String> READ = Set.of(
             "as", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD, RecordDecoder.PARAMETER, "keySchema", "keyMessage");
@@ -104,7 +101,7 @@ record KeyRoutes(
                                     topic,
                                     keyOf(records.get(0)),
                                     call.preconditions(),
-                                    version -> RecordWriting.ofKey(call.client(), writers, topic, records, version))
+                                    version -> RecordWriting.ofKey(call.client(), writer, topic, records, version))
                             .write(cluster.hasKeyIndex(topic));
                 });
     }

@@ -9,6 +9,7 @@ import io.braid.broker.http.api.Route;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
 import io.braid.broker.reader.SharedReader;
+import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -37,19 +38,20 @@ public final class RecordRoutes {
     private final Cluster cluster;
     private final RecordSchemas schemas;
     private final SharedReader reader;
-    private final ProducerIdPool writers = new ProducerIdPool();
+    private final SharedWriter writer;
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
     private final RecordBodies bodies;
 
-    public RecordRoutes(Cluster cluster, RecordSchemas schemas, SharedReader reader) {
+    public RecordRoutes(Cluster cluster, RecordSchemas schemas, SharedReader reader, SharedWriter writer) {
         this.reader = reader;
         this.cluster = cluster;
+        this.writer = writer;
         this.schemas = schemas;
         this.bodies = new RecordBodies(schemas);
     }
 
     public List<Route> routes() {
-        List<Route> routes = new ArrayList<>(new KeyRoutes(cluster, schemas, bodies, writers, readings).routes());
+        List<Route> routes = new ArrayList<>(new KeyRoutes(cluster, schemas, bodies, writer, readings).routes());
         Collections.addAll(
                 routes,
                 readRoute(false),
@@ -192,7 +194,7 @@ public final class RecordRoutes {
         Preconditions conditions = call.preconditions();
         TopicTag tag = TopicTag.of(topic, cluster.image());
         Function<OptionalLong, RecordWriting> writing =
-                end -> RecordWriting.of(call.client(), writers, topic, tag, records, end);
+                end -> RecordWriting.of(call.client(), writer, topic, tag, records, end);
         CompletableFuture<Long> copiedEnd = ConditionalWrite.namesSource(conditions, tag)
                 ? writing.apply(OptionalLong.of(0)).copiedEnd()
                 : CompletableFuture.completedFuture(-1L);

@@ -1,16 +1,20 @@
 package io.braid.broker.http.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.writer.Append;
+import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.stream.StreamChange;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,15 +24,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
@@ -37,14 +37,12 @@ import org.apache.kafka.common.utils.Utils;
  * time.
  */
 final class RecordWriting {
-    private static final int PRODUCE_VERSION = 13;
-    private static final short ACKS_ALL = -1;
-    private static final int TIMEOUT_MS = 30_000;
+
     /** Half of the default batch size limit. */
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final Client client;
-    private final ProducerIdPool writers;
+    private final SharedWriter writer;
     private final TopicImage topic;
     private final TopicTag tag; // null for an append to a key, whose ETag is the key's version
     private final OptionalLong expectedEnd;
@@ -58,7 +56,6 @@ final class RecordWriting {
         long offset = -1;
         long timestampMs;
         Optional<HttpError> error = Optional.empty();
-        boolean conditionFailed;
 
         Written(int partition, NewRecord given) {
             this.partition = partition;
@@ -68,9 +65,9 @@ final class RecordWriting {
     }
 
     private RecordWriting(
-            Client client, ProducerIdPool writers, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
+            Client client, SharedWriter writer, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
         this.client = client;
-        this.writers = writers;
+        this.writer = writer;
         this.topic = topic;
         this.tag = tag;
         this.expectedEnd = expectedEnd;
@@ -79,12 +76,12 @@ final class RecordWriting {
     /** Prepares a write. If {@code onlyAt} is present, the write succeeds only if the partition ends there. */
     static RecordWriting of(
             Client client,
-            ProducerIdPool writers,
+            SharedWriter writer,
             TopicImage topic,
             TopicTag tag,
             List<NewRecord> records,
             OptionalLong onlyAt) {
-        RecordWriting writing = new RecordWriting(client, writers, topic, tag, onlyAt);
+        RecordWriting writing = new RecordWriting(client, writer, topic, tag, onlyAt);
         int withoutKey = client.runtime().fastRandom().nextInt(topic.partitionCount());
         for (NewRecord record : records) {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
@@ -99,11 +96,11 @@ final class RecordWriting {
     /** Prepares a write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
     static RecordWriting ofKey(
             Client client,
-            ProducerIdPool writers,
+            SharedWriter writer,
             TopicImage topic,
             List<NewRecord> records,
             Optional<KeyVersion> onlyAt) {
-        RecordWriting writing = of(client, writers, topic, null, records, OptionalLong.empty());
+        RecordWriting writing = of(client, writer, topic, null, records, OptionalLong.empty());
         writing.expectedVersion = onlyAt;
         if (!writing.isOnePartition()) {
             throw HttpError.invalid("the records of a key name different partitions; omit partition");
@@ -167,51 +164,32 @@ final class RecordWriting {
             end++;
         }
         List<Written> chunk = records.subList(first, end);
-        int size = bytes;
+
         int nextIndex = end;
-        return writers.acquire(client)
-                .thenCompose(writer -> client.send(
-                                request(writer, byPartition), PRODUCE_VERSION, size, ProduceResponseData.class)
-                        .thenAccept(response -> {
-                            response.responses().forEach(of -> of.partitionResponses()
-                                    .forEach(partition -> settle(byPartition.get(partition.index()), partition)));
-                            if (chunk.stream().allMatch(one -> one.offset >= 0)) {
-                                byPartition.forEach(
-                                        (partition, batch) -> writer.advance(topic.id(), partition, batch.size()));
-                                writers.release(writer);
-                            } else if (chunk.get(0).conditionFailed) {
-                                writers.release(writer); // the rejected write consumed no sequence numbers
-                            }
-                        }))
-                .exceptionally(failure -> {
-                    // The response must still list the earlier chunks, or the client's retry would duplicate them.
-                    Optional<HttpError> error = Optional.of(HttpError.unwrap(failure));
-                    chunk.forEach(one -> one.error = error);
-                    return null;
-                })
-                .thenCompose(done -> chunk.stream().allMatch(one -> one.offset >= 0)
-                        ? writeFrom(nextIndex)
-                        : CompletableFuture.completedFuture(null));
+        return Futures.all(byPartition.values().stream().map(this::append).toList())
+                .thenComposeAsync(
+                        done -> chunk.stream().allMatch(one -> one.offset >= 0)
+                                ? writeFrom(nextIndex)
+                                : CompletableFuture.completedFuture(null),
+                        client.executor());
     }
 
-    private ProduceRequestData request(ProducerIdPool.Writer writer, Map<Integer, List<Written>> byPartition) {
-        TopicProduceData data = new TopicProduceData().setTopicId(topic.id());
-        byPartition.forEach((partition, batch) -> {
-            PartitionProduceData one = new PartitionProduceData()
-                    .setIndex(partition)
-                    .setRecords(MemoryRecords.withIdempotentRecords(
-                            Compression.NONE,
-                            writer.id,
-                            writer.epoch,
-                            writer.next(topic.id(), partition),
-                            batch.stream().map(each -> each.given.record()).toArray(SimpleRecord[]::new)));
-            expectedEnd.ifPresent(offset -> AppendCondition.add(one, offset));
-            expectedVersion.ifPresent(version -> KeyCondition.add(one, version));
-            data.partitionData().add(one);
-        });
-        ProduceRequestData request = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(TIMEOUT_MS);
-        request.topicData().add(data);
-        return request;
+    private CompletableFuture<Void> append(List<Written> batch) {
+        List<SimpleRecord> given = batch.stream().map(one -> one.given.record()).toList();
+        Append append =
+                new Append(topic, batch.get(0).partition, given, StreamChange.NONE, expectedEnd, expectedVersion);
+        return writer.append(client.sender(), append)
+                .thenAccept(response -> settle(batch, response))
+                .exceptionally(failure -> {
+                    if (!(Errors.maybeUnwrapException(failure) instanceof ApiException cause)) {
+                        throw new CompletionException(failure);
+                    }
+                    // The response must still list the other batches, or the client's retry would duplicate them.
+                    Optional<HttpError> error =
+                            Optional.of(HttpError.of(Errors.forException(cause), cause.getMessage()));
+                    batch.forEach(one -> one.error = error);
+                    return null;
+                });
     }
 
     private void settle(List<Written> batch, PartitionProduceResponse response) {
@@ -221,12 +199,12 @@ final class RecordWriting {
             Written one = batch.get(i);
             OptionalLong end = AppendCondition.endIn(response);
             if (end.isPresent()) {
-                one.conditionFailed = true;
+
                 one.error = Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
                 continue;
             }
             if (error == KeyCondition.CONFLICT && expectedVersion.isPresent()) {
-                one.conditionFailed = true;
+
                 one.error = Optional.of(KeyAppend.conflict(
                         Utils.toArray(one.given.record().key()),
                         expectedVersion.get(),
@@ -234,7 +212,7 @@ final class RecordWriting {
                 continue;
             }
             if (error == KeyCondition.UNDECIDED && expectedVersion.isPresent()) { // the message names the partition
-                one.conditionFailed = true;
+
                 one.error = Optional.of(HttpError.of(error, response.errorMessage()));
                 continue;
             }

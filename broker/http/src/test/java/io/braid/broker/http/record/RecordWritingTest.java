@@ -9,6 +9,7 @@ import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.FakeGateway;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.writer.SharedWriter;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.Placement;
@@ -19,10 +20,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -49,12 +51,17 @@ class RecordWritingTest {
     @AutoClose
     private final FakeGateway gateway = new FakeGateway();
 
-    private final ProducerIdPool writers = new ProducerIdPool();
-
-    /** The producer id and sequence number of each batch. */
+    /** The producer id and epoch of each batch. */
     private final List<String> sent = new ArrayList<>();
 
     private int producerIds;
+    private Iterator<Errors> next;
+
+    private final SharedWriter writer = new SharedWriter(
+            request -> Optional.ofNullable(respond((ProduceRequestData) request.body(), next.next()))
+                    .ifPresentOrElse(request::reply, () -> request.close("overloaded")),
+            () -> ClusterImage.EMPTY,
+            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)));
 
     @ParameterizedTest
     @EnumSource(names = {"BROKER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER"})
@@ -69,30 +76,27 @@ class RecordWritingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BROKER_NOT_AVAILABLE", "REQUEST_TIMED_OUT"})
-    void producerIdIsRetiredAfterAnUnknownOutcome(Errors error) {
+    void nextEpochFencesABatchWithAnUnknownOutcome(Errors error) {
         write(1, Errors.NONE);
         assertThatThrownBy(() -> write(1, error)).hasCauseInstanceOf(HttpError.class);
         write(1, Errors.NONE);
 
-        assertThat(sent).containsExactly("1:0", "1:1", "2:0");
+        assertThat(sent).containsExactly("1:0", "1:1", "1:2");
     }
 
     @Test
-    void lackOfReplicasIsRetriedOnceWithTheSameSequence() {
-        assertThatThrownBy(() -> write(1, Errors.NOT_ENOUGH_REPLICAS, Errors.NOT_ENOUGH_REPLICAS))
-                .hasMessageContaining("partition 0 of t");
+    void lackOfReplicasNamesThePartition() {
+        assertThatThrownBy(() -> write(1, Errors.NOT_ENOUGH_REPLICAS)).hasMessageContaining("partition 0 of t");
 
-        assertThat(sent).containsExactly("1:0", "1:0");
+        assertThat(sent).containsExactly("1:0");
     }
 
     private Response write(int count, Errors... outcomes) {
-        Iterator<Errors> next = List.of(outcomes).iterator();
-        Client client = gateway.client(request -> request instanceof ProduceRequestData produce
-                ? respond(produce, next.next())
-                : new InitProducerIdResponseData().setProducerId(++producerIds));
+        next = List.of(outcomes).iterator();
+        Client client = gateway.client(request -> null);
         return RecordWriting.of(
                         client,
-                        writers,
+                        writer,
                         TOPIC,
                         TopicTag.of(TOPIC, ClusterImage.EMPTY),
                         Collections.nCopies(count, LARGE),
@@ -104,11 +108,13 @@ class RecordWritingTest {
     private ApiMessage respond(ProduceRequestData request, Errors error) {
         var records = (MemoryRecords)
                 request.topicData().iterator().next().partitionData().get(0).records();
-        sent.add(records.firstBatch().producerId() + ":" + records.firstBatch().baseSequence());
+        sent.add(records.firstBatch().producerId() + ":" + records.firstBatch().producerEpoch());
         var partition = new ProduceResponseData.PartitionProduceResponse().setErrorCode(error.code());
         ProduceResponseData response = new ProduceResponseData();
         response.responses()
-                .add(new ProduceResponseData.TopicProduceResponse().setPartitionResponses(List.of(partition)));
+                .add(new ProduceResponseData.TopicProduceResponse()
+                        .setTopicId(TOPIC.id())
+                        .setPartitionResponses(List.of(partition)));
         return error == CLOSED ? null : response;
     }
 }
