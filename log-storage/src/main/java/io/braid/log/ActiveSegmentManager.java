@@ -5,6 +5,7 @@ import io.braid.log.config.LogConfig;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.LogPosition;
+import io.braid.log.files.ExpectedFiles;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.Preallocation;
 import io.braid.log.index.ActiveIndex;
@@ -239,6 +240,7 @@ final class ActiveSegmentManager {
                 logTag = context.files()
                         .readOrCreateTag(context.shard(), context.random().nextInt());
             }
+            context.expected().add(ExpectedFiles.Kind.LOG);
             Path created = context.files().queue(nextOrdinal);
             Files.createDirectories(created);
             return created;

@@ -15,6 +15,7 @@ import io.braid.log.disk.LogWitness;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.SharedMemory;
 import io.braid.log.files.DirectoryState;
+import io.braid.log.files.ExpectedFiles;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
@@ -56,6 +57,7 @@ public final class LogDirectory implements AutoCloseable {
     private static final String REVISION = "revision";
 
     private static final String LOCK_FILE = ".lock";
+    private static final String CLEAN_FILE = "clean";
     private static final String REHEARSAL_DIRECTORY = "rehearsal";
 
     private final Path path;
@@ -64,7 +66,7 @@ public final class LogDirectory implements AutoCloseable {
     private final SegmentStore store;
     private final FileChannel lockChannel;
     private final Uuid directoryId;
-    private final CleanMarker marker;
+    private final boolean cleanStart;
     private final LogWitness witness;
     private final Map<Integer, SharedLog> open = new ConcurrentHashMap<>();
     private final Set<Integer> recovered = ConcurrentHashMap.newKeySet();
@@ -78,7 +80,7 @@ public final class LogDirectory implements AutoCloseable {
             SegmentStore store,
             FileChannel lockChannel,
             Uuid directoryId,
-            CleanMarker marker,
+            boolean cleanStart,
             LogWitness witness) {
         this.path = state.path();
         this.state = state;
@@ -86,7 +88,7 @@ public final class LogDirectory implements AutoCloseable {
         this.store = store;
         this.lockChannel = lockChannel;
         this.directoryId = directoryId;
-        this.marker = marker;
+        this.cleanStart = cleanStart;
         this.witness = witness;
         this.mergeBudget = new MergeBudget(state.config().rewrite());
     }
@@ -139,13 +141,13 @@ public final class LogDirectory implements AutoCloseable {
             SnapshotSwitch.recover(dir.resolve("shards"));
             boolean created = !Files.exists(dir.resolve(DirectoryState.PROPERTIES_FILE));
             Uuid id = readOrCreateId(dir, runtime);
-            CleanMarker marker = new CleanMarker(dir);
-            LogWitness witness = LogWitness.open(dir, marker.existed() || created, memory, runtime);
-            marker.delete();
+            boolean clean = Files.exists(dir.resolve(CLEAN_FILE));
+            LogWitness witness = LogWitness.open(dir, clean || created, memory, runtime);
+            Files.deleteIfExists(dir.resolve(CLEAN_FILE));
             DurableFiles.force(dir);
             DirectoryState state = new DirectoryState(dir, config, events, runtime, driver);
             state.pollSpace();
-            return new LogDirectory(state, events, store, lock, id, marker, witness);
+            return new LogDirectory(state, events, store, lock, id, clean, witness);
         } catch (IOException e) {
             closeQuietly(lock);
             String reason = Preallocation.isNoSpace(e) ? "the disk is full" : e.toString();
@@ -234,6 +236,11 @@ public final class LogDirectory implements AutoCloseable {
     public SharedLog open(int shardId) throws IOException {
         checkNotOpen(shardId);
         LogFiles files = new LogFiles(shardPath(shardId), store, state.runtime().random());
+        if (files.exists()) {
+            expected(shardId).add(ExpectedFiles.Kind.LOG);
+        } else if (!hasFiles(shardId)) {
+            expected(shardId).remove(ExpectedFiles.Kind.DELETED_RANGES);
+        }
         SharedLog log = new SharedLog(
                 new LogContext(shardId, files, events, state),
                 mergeBudget,
@@ -265,6 +272,7 @@ public final class LogDirectory implements AutoCloseable {
                 () -> {
                     checkNotOpen(shardId);
                     slot.endLsn(0);
+                    expected(shardId).remove(ExpectedFiles.Kind.DELETED_RANGES);
                 },
                 step);
     }
@@ -277,6 +285,7 @@ public final class LogDirectory implements AutoCloseable {
     public void drop(int shardId) throws IOException {
         checkNotOpen(shardId);
         witness.slot(shardId).endLsn(0);
+        forget(shardId);
         new SnapshotSwitch(path.resolve("shards"), shardId).drop(FileStep.NONE);
     }
 
@@ -388,15 +397,31 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Returns whether the previous process closed the directory cleanly. */
     public boolean cleanStart() {
-        return marker.existed();
+        return cleanStart;
     }
 
-    /**
-     * Returns the shards that had files at the last clean shutdown, and forgets them. Until this call, they are carried
-     * over to the next marker, so that a failed start does not hide a deleted log.
-     */
-    public Set<Integer> takeShardsAtShutdown() {
-        return marker.takeShards();
+    /** Returns the shards that had a log here, and whose files were removed by something other than {@link #drop}. */
+    public List<Integer> missingShards() throws IOException {
+        List<Integer> missing = new ArrayList<>();
+        for (int shardId : ExpectedFiles.shardsIn(path)) {
+            if (!hasFiles(shardId)) {
+                missing.add(shardId);
+            }
+        }
+        return missing;
+    }
+
+    /** Durably accepts that a shard has no files here. */
+    public void forget(int shardId) throws IOException {
+        expected(shardId).remove(ExpectedFiles.Kind.values());
+    }
+
+    public boolean hasFiles(int shardId) throws IOException {
+        return !DurableFiles.list(shardPath(shardId)).isEmpty();
+    }
+
+    private ExpectedFiles expected(int shardId) {
+        return new ExpectedFiles(path, shardId);
     }
 
     /** Returns the evidence of whether the logs have lost entries since the broker's last registration. */
@@ -421,8 +446,8 @@ public final class LogDirectory implements AutoCloseable {
                     && !unclean
                     && !state.failed()
                     && witness.isSettled()
-                    && (cleanStart() || recovered.containsAll(shardsOnDisk()))) {
-                marker.write(shardsOnDisk());
+                    && (cleanStart || recovered.containsAll(shardsOnDisk()))) {
+                DurableFiles.writeAtomically(path.resolve(CLEAN_FILE), "");
                 witness.delete();
             }
         } finally {

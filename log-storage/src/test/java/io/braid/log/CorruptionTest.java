@@ -25,6 +25,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies power failures and bit rot to copies of a log's files. */
@@ -169,8 +170,9 @@ class CorruptionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
-    void segmentThatIsMissingWithItsIndexBelowTheCheckpointIsAGap(int missing) throws IOException {
+    @CsvSource({"0, false", "1, false", "2, false", "1, true"})
+    void segmentThatIsMissingWithItsIndexBelowTheCheckpointIsAGap(int missing, boolean withDeletedRanges)
+            throws IOException {
         try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
             for (int i = 0; i < 4; i++) {
                 log.append(0, 1, 100);
@@ -180,6 +182,10 @@ class CorruptionTest {
                     .sealedSegments()
                     .get(missing)
                     .path();
+            if (withDeletedRanges) {
+                assertThat(log.path.resolve("expected/0.deleted")).isEmptyFile();
+                Files.delete(segment.resolveSibling("deleted"));
+            }
             Files.delete(segment);
             Files.delete(LogFiles.index(segment));
             reopenWithoutInspection(log);

@@ -30,7 +30,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private static final String PART_SUFFIX = ".part";
 
     private final SnapshotSwitch snapshotSwitch;
-    private final Runnable beforeSwitch;
+    private final FileStep beforeSwitch;
     private final FileStep step;
     private final Deque<SnapshotFile> missing = new ArrayDeque<>();
     private final CRC32C crc = new CRC32C();
@@ -47,7 +47,7 @@ public final class SnapshotInstall implements AutoCloseable {
             DirectoryState directory,
             SnapshotSwitch snapshotSwitch,
             SnapshotManifest manifest,
-            Runnable beforeSwitch,
+            FileStep beforeSwitch,
             FileStep step)
             throws IOException {
         this.beforeSwitch = beforeSwitch;
@@ -175,7 +175,7 @@ public final class SnapshotInstall implements AutoCloseable {
         if (!missing.isEmpty() || finished) {
             throw new IllegalStateException(missing.size() + " files are missing, finished=" + finished);
         }
-        beforeSwitch.run();
+        beforeSwitch.done();
         snapshotSwitch.commit(step);
         finished = true;
     }

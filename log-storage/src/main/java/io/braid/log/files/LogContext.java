@@ -31,6 +31,10 @@ public record LogContext(
         return directory.config();
     }
 
+    public ExpectedFiles expected() {
+        return new ExpectedFiles(directory.path(), shard);
+    }
+
     public NodeClock clock() {
         return directory.runtime().clock();
     }

@@ -2,6 +2,7 @@ package io.braid.log.recovery;
 
 import io.braid.log.disk.CheckedProperties;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.files.ExpectedFiles;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
@@ -16,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * The LSN ranges whose segments a log has deleted, which let recovery distinguish a lost segment from a deleted one. A range is
- * saved before its segment is deleted. A log without the file, such as a new copy, trusts the segments that it has.
+ * saved before its segment is deleted. A log that never had the file, such as a new copy, trusts the segments that
+ * it has. If the file is lost, every missing segment counts as lost.
  * Used by one thread at a time; blocks.
  */
 public final class DeletedRanges {
@@ -42,11 +44,12 @@ public final class DeletedRanges {
         for (Matcher range = RANGE.matcher(lsns.orElse("")); range.find(); ) {
             ranges.put(Long.valueOf(range.group(1)), Long.valueOf(range.group(2)));
         }
-        stored = lsns.isPresent();
-        changed = !stored;
+        boolean expected = context.expected().has(ExpectedFiles.Kind.DELETED_RANGES);
+        stored = lsns.isPresent() || expected;
+        changed = lsns.isEmpty() || !expected;
     }
 
-    /** Returns whether the log has an intact file, and so has recorded every deletion. */
+    /** Returns whether the log records its deletions, so that any other missing segment counts as lost. */
     boolean isStored() {
         return stored;
     }
@@ -76,12 +79,14 @@ public final class DeletedRanges {
                 .collect(Collectors.joining(","));
         try {
             CheckedProperties.write(file, Map.of("version", VERSION, "lsns", lsns));
+            context.expected().add(ExpectedFiles.Kind.DELETED_RANGES);
             stored = true;
             changed = false;
         } catch (IOException e) {
             if (!Preallocation.isNoSpace(e)) {
                 throw e;
             }
+            context.expected().remove(ExpectedFiles.Kind.DELETED_RANGES);
             Files.deleteIfExists(file);
             DurableFiles.force(file.getParent());
         }

@@ -37,7 +37,8 @@ public final class LogDirectories {
     private final Map<Path, Uuid> ids = new LinkedHashMap<>();
     private final Map<Uuid, LogDirectory> usable = new LinkedHashMap<>();
     private final ShardDirectoryMap homes; // guarded by itself
-    private final Set<Integer> foundAtStart;
+    private final Set<Integer> foundAtStart = new HashSet<>();
+    private final Map<LogDirectory, List<Integer>> missingAtStart = new LinkedHashMap<>();
     private final Set<Uuid> reportedFailed = new HashSet<>(); // Owned by the polling thread.
 
     /**
@@ -72,7 +73,11 @@ public final class LogDirectories {
         boolean changed = homes.directories(places);
         Map<Integer, Uuid> found = new TreeMap<>();
         for (LogDirectory directory : this.usable.values()) {
+            missingAtStart.put(directory, directory.missingShards());
             for (int shard : directory.shardsOnDisk()) {
+                if (directory.hasFiles(shard)) {
+                    foundAtStart.add(shard);
+                }
                 Uuid other = found.putIfAbsent(shard, directory.directoryId());
                 if (other != null) {
                     throw new IOException("shard " + shard + " exists in more than one directory of log.dirs: "
@@ -82,7 +87,7 @@ public final class LogDirectories {
                 changed |= homes.put(shard, directory.directoryId());
             }
         }
-        this.foundAtStart = Set.copyOf(found.keySet());
+
         if (changed) {
             save();
         }
@@ -116,15 +121,18 @@ public final class LogDirectories {
     }
 
     /**
-     * Returns the shards whose files were deleted after the last clean shutdown, if this broker is their only replica or
+     * Returns the shards whose files were deleted before this start, if this broker is their only replica or
      * their last in-sync replica. Later calls return no shards.
      *
      * @param image an image in which the broker has registered but is still fenced
      */
     List<Integer> takeLostShards(ClusterImage image, int brokerId) {
         List<Integer> self = List.of(brokerId);
-        return usable.values().stream()
-                .flatMap(directory -> directory.takeShardsAtShutdown().stream())
+        List<Integer> missing =
+                missingAtStart.values().stream().flatMap(List::stream).toList();
+        missingAtStart.forEach((directory, shards) -> shards.forEach(shard -> forget(directory, shard)));
+        missingAtStart.clear();
+        return missing.stream()
                 .filter(id -> !foundAtStart.contains(id))
                 .distinct()
                 .flatMap(id -> image.shard(id).stream())
@@ -132,6 +140,14 @@ public final class LogDirectories {
                 .map(ShardImage::id)
                 .sorted()
                 .toList();
+    }
+
+    private static void forget(LogDirectory directory, int shard) {
+        try {
+            directory.forget(shard);
+        } catch (IOException e) {
+            LOG.warn("event=missing_shard_not_forgotten shard={} reason=\"{}\"", shard, e.toString());
+        }
     }
 
     /** Returns the shards in usable directories. */

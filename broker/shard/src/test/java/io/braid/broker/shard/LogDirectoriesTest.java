@@ -12,6 +12,8 @@ import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.files.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,16 +163,22 @@ class LogDirectoriesTest {
             records.add(new MetadataRecord.ShardChanged(
                     new ShardImage(id, List.of(1, 2), List.of(inSync), inSync, 0, 0, inSync)));
             if (id != unwritten) {
-                Files.createDirectory(dir.resolve("a/shards/" + id));
+                new LogFiles(dir.resolve("a/shards/" + id)).readOrCreateTag(id, 7);
             }
         }
         ClusterImage image = ClusterImage.EMPTY.apply(1, records);
-        directories("a", "b").drop(dropped);
+        LogDirectories upgraded = directories("a", "b");
+        for (int id = 0; id <= unwritten; id++) {
+            open.get(0).open(id).close();
+        }
+        upgraded.drop(dropped);
         close();
-        assertThat(dir.resolve("a/clean")).hasContent("shards=0,1,2,4\nversion=1\ncrc=ac1a71e2\n");
+        assertThat(dir.resolve("a/expected/0")).isEmptyFile();
+        Files.delete(dir.resolve("a/clean")); // as after a power failure
 
-        Files.delete(dir.resolve("a/shards/" + deleted));
-        Files.delete(dir.resolve("a/shards/" + replicated));
+        DurableFiles.deleteTree(dir.resolve("a/shards/" + deleted));
+        Files.createDirectory(dir.resolve("a/shards/" + deleted));
+        DurableFiles.deleteTree(dir.resolve("a/shards/" + replicated));
         Files.move(dir.resolve("a/shards/" + moved), dir.resolve("b/shards/" + moved));
         directories("a", "b"); // a start that fails before the registration
         close();
@@ -181,13 +189,6 @@ class LogDirectoriesTest {
                 .as("already reported")
                 .isEmpty();
         close();
-
-        for (String marker : List.of("", "shards=0\nversion=1\ncrc=00000000\n")) {
-            Files.writeString(dir.resolve("a/clean"), marker);
-            assertThat(directories("a", "b").takeLostShards(image, 1)).isEmpty();
-            assertThat(open).allMatch(LogDirectory::cleanStart);
-            close();
-        }
     }
 
     private LogDirectories directories(String... names) throws Exception {
