@@ -41,12 +41,14 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.scan.ScanApis;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Wires the requests that write and read records, their quotas, and retention. Thread-safe after construction. */
 final class DataRole implements Component {
     private static final int MAX_FETCH_WAIT_MS = 5 * 60_000;
     private static final long TRAFFIC_INTERVAL_MS = 10_000;
+    private static final long STORE_SCANS_INTERVAL_MS = 1_000;
 
     private final BrokerContext node;
     private final StoredLimits stored;
@@ -55,7 +57,10 @@ final class DataRole implements Component {
     private final FetchHandler fetch;
     private final ScanService scans;
     private final ScanFetchHandler scan;
-    private long publishedNs; // owned by the timer thread
+    private long publishedNs;
+
+    private volatile CompletableFuture<?> storingScans =
+            CompletableFuture.completedFuture(null); // owned by the timer thread
 
     DataRole(BrokerContext node, StoredLimits stored) {
         this.node = node;
@@ -106,6 +111,7 @@ final class DataRole implements Component {
                 node.shards().expiryKeys(),
                 fetch.skipped());
         scan = new ScanFetchHandler(scans);
+        scans.expiryKeys().reportUnmarkedTo(fields -> fetch.skipped().report(SkippedRecords.Cause.UNVERIFIED, fields));
     }
 
     StoredLimits stored() {
@@ -189,6 +195,15 @@ final class DataRole implements Component {
                         node.topicSettings(),
                         scans.expiryKeys())
                 .start(scheduler, node.config().log().retentionCheckIntervalMs());
+        scheduler.every(STORE_SCANS_INTERVAL_MS, this::storeScans);
+    }
+
+    private void storeScans() {
+        if (storingScans.isDone()) {
+            scans.expiryKeys()
+                    .toStore(node.metadata().image(), node.runtime().wallMs())
+                    .ifPresent(command -> storingScans = node.metadata().submit(command));
+        }
     }
 
     /** Publishes the traffic since the previous call. */

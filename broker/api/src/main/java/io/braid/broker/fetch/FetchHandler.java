@@ -80,6 +80,7 @@ public final class FetchHandler implements ApiHandler {
                 shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
                 new SkippedRecords(metadata.runtime()),
+                "",
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,
@@ -162,7 +163,7 @@ public final class FetchHandler implements ApiHandler {
             return;
         }
         Optional<Client> known = ctx.connection().get(Client.class);
-        Client client = known.orElseGet(() -> newClient(ctx.connection()));
+        Client client = known.orElseGet(() -> newClient(ctx.connection(), ctx.clientId()));
         client.fetches.add(ctx);
         if (client.fetches.size() == 1) {
             serve(client);
@@ -186,10 +187,10 @@ public final class FetchHandler implements ApiHandler {
         }
     }
 
-    private Client newClient(ConnectionState connection) {
+    private Client newClient(ConnectionState connection, String clientId) {
         Client client = new Client(
                 connection.eventLoop(),
-                service.forConnection(connection.principal()),
+                service.forConnection(connection.principal(), clientId),
                 new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()),
                 viewConsumers.new Connection());
         connection.put(client);

@@ -19,6 +19,7 @@ import java.util.function.IntFunction;
  * @param hasLiveSession false while the controllers are unreachable, and may have elected other leaders
  * @param confirmLeader returns whether no other broker has replaced this one as the leader of a shard
  * @param names the topic name cache for view readers
+ * @param application the name under which the records that a connection misses are reported
  * @param readers runs reads that may block on disk
  * @param waiting the number of rounds that are waiting for data, for metrics
  */
@@ -29,6 +30,7 @@ record FetchService(
         IntFunction<CompletableFuture<Boolean>> confirmLeader,
         TopicNames names,
         SkippedRecords skipped,
+        String application,
         ReplicaSelector selector,
         Executor readers,
         ByteBufAllocator allocator,
@@ -36,7 +38,7 @@ record FetchService(
         FetchBudget budget,
         AtomicInteger waiting) {
     /** Returns the same service with a budget that also tracks the bytes held by one connection. */
-    FetchService forConnection(Principal user) {
+    FetchService forConnection(Principal user, String clientId) {
         return new FetchService(
                 shards,
                 metadata,
@@ -44,6 +46,7 @@ record FetchService(
                 confirmLeader,
                 names,
                 skipped,
+                SkippedRecords.applicationOf(clientId),
                 selector,
                 readers,
                 allocator,

@@ -2,6 +2,11 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.view.SkippedRecords;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.controller.ConfigChange.Operation;
+import io.braid.controller.Limits;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
@@ -12,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,11 +27,12 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * Reports the clients that miss the first records of a partition that was added to their view, as a consumer without a
- * group does. A fetch does not name its group, so client ids that are equal up to their first digit count as one
- * <em>application</em>.
+ * group does. A fetch does not name its group, so the check applies to each
+ * {@linkplain SkippedRecords#applicationOf application}.
  *
  * <p>The partition's leader records the first offset of every application from the start, because it learns only later
- * which applications were already reading the view. Thread-safe.
+ * which applications were already reading the view. A check that cannot finish is reported as unverified. The metadata
+ * lists the unfinished checks, so that the next leader can report them. Thread-safe.
  */
 final class ViewConsumers {
     /** Longer than the default {@code metadata.max.age.ms}, after which a client knows the partition. */
@@ -34,10 +41,15 @@ final class ViewConsumers {
     private static final long RECHECK_MS = 60_000;
     private static final long NOT_FETCHED = Long.MAX_VALUE;
     private static final int MAX_VIEWS_PER_CONNECTION = 64;
-    private static final int MAX_NAME = 64;
+
     private static final int MAX_WATCHES = 4096;
     private static final int MAX_READERS = 16_384;
     private static final int MAX_VIEWS_PER_POLL = 8;
+
+    /** A hidden config resource. Its keys are the unfinished checks as VIEW:PARTITION, and its values their leader epochs. */
+    private static final byte RESOURCE = 113;
+
+    private static final String NAME = "unchecked";
 
     /** Reads the partitions of views. */
     interface Records {
@@ -45,7 +57,16 @@ final class ViewConsumers {
         CompletableFuture<Boolean> existBelow(Uuid view, int partition, long offset);
     }
 
-    private record Partition(Uuid view, int index) {}
+    private record Partition(Uuid view, int index) {
+        static Partition parse(String key) {
+            String[] parts = key.split(":", 2);
+            return new Partition(Uuid.fromString(parts[0]), Integer.parseInt(parts[1]));
+        }
+
+        String key() {
+            return view + ":" + index;
+        }
+    }
 
     /** One application's use of an added partition. */
     private static final class Reader {
@@ -65,16 +86,20 @@ final class ViewConsumers {
         final Partition partition;
         final String view;
         final int leaderEpoch;
+
         final long addedMs = clockMs.getAsLong();
         final Map<String, Reader> readers = new HashMap<>();
         long dueMs = addedMs;
         /** Once set, an unknown application may have fetched the partition. */
         boolean closed;
 
-        Watch(Partition partition, String view, int leaderEpoch) {
+        /** Whether the leader may have missed fetches, so that it cannot finish the check. */
+        boolean interrupted;
+
+        Watch(Partition partition, String view, ShardImage shard) {
             this.partition = partition;
             this.view = view;
-            this.leaderEpoch = leaderEpoch;
+            this.leaderEpoch = shard.leaderEpoch();
         }
 
         /** Returns an untracked reader if there is no room. */
@@ -82,7 +107,10 @@ final class ViewConsumers {
             Reader reader = readers.get(application);
             if (reader == null) {
                 reader = new Reader();
-                closed |= readerCount == MAX_READERS;
+                if (!closed && readerCount == MAX_READERS) {
+                    closed = true;
+                    reportUnverified(view, partition.index, "reason=too_many_clients");
+                }
                 if (!closed) {
                     readers.put(application, reader);
                     readerCount++;
@@ -117,10 +145,8 @@ final class ViewConsumers {
         this.skipped = skipped;
     }
 
-    static String applicationOf(String clientId) {
-        return clientId == null
-                ? ""
-                : clientId.substring(0, Math.min(clientId.length(), MAX_NAME)).split("\\d", 2)[0];
+    private void reportUnverified(String view, int partition, String fields) {
+        skipped.report(SkippedRecords.Cause.UNVERIFIED, "view=" + view + " partition=" + partition + " " + fields);
     }
 
     void onImage(ClusterImage before, ClusterImage after) {
@@ -140,9 +166,14 @@ final class ViewConsumers {
     private void watchAdded(ClusterImage before, ClusterImage after, TopicImage view) {
         for (int index = partitionCount(before, view.id()); index < view.partitionCount(); index++) {
             ShardImage shard = after.shardOf(view, index);
-            if (shard.leader() == brokerId && watches.size() < MAX_WATCHES) {
-                watches.computeIfAbsent(
-                        new Partition(view.id(), index), added -> new Watch(added, view.name(), shard.leaderEpoch()));
+            boolean watched = shard.leader() == brokerId;
+            if (watched && watches.size() < MAX_WATCHES) {
+                watches.computeIfAbsent(new Partition(view.id(), index), added -> new Watch(added, view.name(), shard));
+            } else if (watched) {
+                reportUnverified(view.name(), index, "reason=too_many_partitions");
+            }
+            if (connections.stream().anyMatch(one -> one.overflowed && !one.views.containsKey(view.id()))) {
+                reportUnverified(view.name(), index, "reason=too_many_views");
             }
         }
     }
@@ -164,6 +195,46 @@ final class ViewConsumers {
         return readers;
     }
 
+    /** Returns the command that updates the stored checks, and reports the checks that an earlier leader has left unfinished. */
+    synchronized Optional<Command> toStore() {
+        ClusterImage image = applied;
+        if (image == null || image.metadataVersion() < MetadataVersion.VIEW_READERS) {
+            return Optional.empty();
+        }
+        Map<String, String> stored = image.config(RESOURCE, NAME);
+        List<Operation> changes = new ArrayList<>();
+        stored.forEach((key, epoch) -> {
+            Partition partition = Partition.parse(key);
+            TopicImage view = image.topic(partition.view).orElse(null);
+            ShardImage shard = view == null ? null : image.shardOf(view, partition.index);
+            if (shard == null || (shard.leader() == brokerId && !watches.containsKey(partition))) {
+                changes.add(Operation.delete(key));
+                if (shard != null && shard.leaderEpoch() != Integer.parseInt(epoch)) {
+                    reportUnverified(view.name(), partition.index, "reason=leader_changed");
+                }
+            }
+        });
+        int room = Limits.MAX_CONFIG_KEYS - stored.size();
+        for (Watch watch : watches.values()) {
+            String key = watch.partition.key();
+            if (watch.interrupted
+                    || stored.containsKey(key)
+                    || watch.readers.values().stream().noneMatch(Reader::isPending)) {
+                continue;
+            }
+            if (room-- > 0) {
+                changes.add(Operation.set(key, Integer.toString(watch.leaderEpoch)));
+            } else {
+                reportUnverified(watch.view, watch.partition.index, "reason=too_many_partitions");
+                watch.end();
+            }
+        }
+        return changes.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Command.AlterConfigs(List.of(new ConfigChange(RESOURCE, NAME, false, changes)), false));
+    }
+
     /**
      * Checks the watches that are due. Does not block.
      *
@@ -182,7 +253,7 @@ final class ViewConsumers {
         }
     }
 
-    /** Returns the due watches by view. A watch ends with its leader epoch, because it could have missed fetches. */
+    /** Returns the due watches by view. */
     private synchronized Map<Uuid, List<Watch>> takeDue(ClusterImage image) {
         long nowMs = clockMs.getAsLong();
         Map<Uuid, List<Watch>> due = new HashMap<>();
@@ -193,9 +264,12 @@ final class ViewConsumers {
             if (view != null && watch.partition.index >= view.partitionCount()) {
                 continue; // The watch is newer than the image.
             }
-            if (view == null || image.shardOf(view, watch.partition.index).leaderEpoch() != watch.leaderEpoch) {
+            if (view == null) {
                 watch.end();
-            } else if (nowMs >= watch.dueMs && (due.size() < MAX_VIEWS_PER_POLL || due.containsKey(view.id()))) {
+                continue;
+            }
+            watch.interrupted |= image.shardOf(view, watch.partition.index).leaderEpoch() != watch.leaderEpoch;
+            if (nowMs >= watch.dueMs && (due.size() < MAX_VIEWS_PER_POLL || due.containsKey(view.id()))) {
                 watch.dueMs = nowMs + RECHECK_MS;
                 due.computeIfAbsent(view.id(), any -> new ArrayList<>()).add(watch);
             }
@@ -216,7 +290,15 @@ final class ViewConsumers {
             }
         }
         Map<String, Long> suspects = new HashMap<>();
-        if (found.complete()) {
+        if (found.complete() && watch.interrupted) {
+            watch.readers.forEach((application, reader) -> {
+                if (reader.isPending() && reader.firstOffset > 0) {
+                    reportUnverified(
+                            watch.view, watch.partition.index, "reason=leader_changed client_id=" + application);
+                }
+            });
+            watch.end();
+        } else if (found.complete()) {
             boolean overdue = clockMs.getAsLong() - watch.addedMs >= GRACE_MS;
             watch.readers.forEach((application, reader) -> {
                 boolean fetched = reader.firstOffset != NOT_FETCHED;
@@ -239,7 +321,7 @@ final class ViewConsumers {
                         skipped.report(
                                 SkippedRecords.Cause.ADDED_PARTITIONS,
                                 "view=" + watch.view + " partition=" + watch.partition.index + " client_id="
-                                        + application + "*");
+                                        + application);
                     }
                 });
     }
@@ -268,12 +350,15 @@ final class ViewConsumers {
         private final Map<Uuid, Integer> views = new ConcurrentHashMap<>();
 
         private volatile String application = "";
+        private volatile boolean overflowed;
 
         void onFetched(ClusterImage image, Uuid view, int partition, long offset, String clientId) {
             if (views.size() < MAX_VIEWS_PER_CONNECTION && !views.containsKey(view)) {
-                application = applicationOf(clientId);
+                application = SkippedRecords.applicationOf(clientId);
                 views.put(view, partitionCount(image, view));
                 connections.add(this);
+            } else if (!views.containsKey(view)) {
+                overflowed = true;
             }
             ClusterImage before = applied;
             if (before != null && before.version() < image.version()) {

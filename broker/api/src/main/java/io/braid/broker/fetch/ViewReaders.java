@@ -8,6 +8,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ViewReadersRequest;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -36,6 +37,7 @@ public final class ViewReaders implements Component {
     private final PeerCalls peers;
     private final ViewConsumers consumers;
     private final Groups groups;
+    private volatile CompletableFuture<?> storing = CompletableFuture.completedFuture(null);
 
     public ViewReaders(int brokerId, MetadataSource metadata, PeerCalls peers, FetchHandler fetch, Groups groups) {
         this.brokerId = brokerId;
@@ -52,7 +54,14 @@ public final class ViewReaders implements Component {
 
     @Override
     public void schedule(Scheduler scheduler) {
-        scheduler.every(POLL_MS, () -> consumers.poll(this::collect));
+        scheduler.every(POLL_MS, this::poll);
+    }
+
+    private void poll() {
+        consumers.poll(this::collect);
+        if (storing.isDone()) {
+            consumers.toStore().ifPresent(command -> storing = metadata.submit(command));
+        }
     }
 
     private CompletableFuture<ViewReadersResponse> local(ViewReadersRequest request) {
@@ -62,7 +71,7 @@ public final class ViewReaders implements Component {
                         true,
                         readers,
                         clients.stream()
-                                .map(ViewConsumers::applicationOf)
+                                .map(SkippedRecords::applicationOf)
                                 .distinct()
                                 .toList()))
                 .exceptionally(failure -> new ViewReadersResponse(false, readers, List.of()));

@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.ConnectionState;
@@ -47,6 +48,9 @@ final class ScanConnection {
 
     private boolean serving;
 
+    /** Null before the first request. */
+    private String application;
+
     ScanConnection(
             ScanService service, ConnectionState state, Function<TopicImage, MovedSet> moved, PatternRoutes patterns) {
         this.service = service;
@@ -55,6 +59,10 @@ final class ScanConnection {
         this.patterns = patterns;
         this.signal = new ScanSignal(state.eventLoop());
         this.budget = service.budget().forConnection(user);
+    }
+
+    String application() {
+        return application;
     }
 
     ScanSignal signal() {
@@ -101,6 +109,9 @@ final class ScanConnection {
     }
 
     void add(RequestContext request) {
+        if (application == null) {
+            application = SkippedRecords.applicationOf(request.clientId());
+        }
         queued.add(request);
         serve();
     }

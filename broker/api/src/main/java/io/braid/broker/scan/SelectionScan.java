@@ -28,6 +28,7 @@ final class SelectionScan {
     private MovedSet moved = MovedSet.NONE;
     private long movedDigest;
     private String name = "";
+    private String application = "";
 
     /** Null unless the request selects a pattern. */
     private PatternSelector pattern;
@@ -41,6 +42,7 @@ final class SelectionScan {
     /** Applies an image. An error is final, and drops the cursors. */
     void check(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
         if (error == Errors.NONE) {
+            application = connection.application();
             error = request.pattern().isEmpty()
                     ? checkTopic(service, connection, caller, image)
                     : checkPattern(service, connection, caller, image);
@@ -87,6 +89,10 @@ final class SelectionScan {
 
     LogOrderReader.Topics topics() {
         return pattern == null ? ranges : pattern;
+    }
+
+    String application() {
+        return application;
     }
 
     int expiryKey() {

@@ -90,9 +90,18 @@ final class ShardCursor {
                 .log()
                 .marks()
                 .trails()
-                .onRead(selection.expiryKey(), scan.expiryStamp(), chosen ? 0 : position.offset(), next, next, nowNs);
+                .onRead(
+                        selection.application(),
+                        selection.expiryKey(),
+                        scan.expiryStamp(),
+                        chosen ? 0 : position.offset(),
+                        next,
+                        next,
+                        nowNs);
         if (overtaken) {
-            skipped.report(SkippedRecords.Cause.RETENTION, selection.logField() + " shard=" + watch.shardId());
+            skipped.report(
+                    SkippedRecords.Cause.RETENTION,
+                    selection.logField() + " shard=" + watch.shardId() + " client_id=" + selection.application());
         }
     }
 

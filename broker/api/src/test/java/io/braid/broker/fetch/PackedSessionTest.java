@@ -80,6 +80,7 @@ class PackedSessionTest {
             shardId -> confirmed,
             new TopicNames(),
             new SkippedRecords(NodeRuntime.SYSTEM),
+            "",
             new ReplicaSelector(1, false),
             Runnable::run,
             UnpooledByteBufAllocator.DEFAULT,

@@ -10,6 +10,8 @@ import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ViewConsumersTest {
     private static final Uuid VIEW = new Uuid(3, 4);
@@ -35,6 +39,10 @@ class ViewConsumersTest {
     private final ClusterImage after = imageWith(2);
 
     private static ClusterImage imageWith(int partitions) {
+        return controllerWith(partitions).image();
+    }
+
+    private static LocalController controllerWith(int partitions) {
         LocalController controller = new LocalController();
         controller.apply(new Command.CreateCluster("test", MetadataVersion.LATEST));
 
@@ -50,7 +58,7 @@ class ViewConsumersTest {
             controller.apply(new Command.CreateTopics(
                     List.of(NewTopic.of(new Uuid(5, 6), "other", 1, 1, Map.of())), pools, false));
         }
-        return controller.image();
+        return controller;
     }
 
     @BeforeEach
@@ -98,7 +106,7 @@ class ViewConsumersTest {
     }
 
     @Test
-    void applicationWhoseFetchDidNotFitIsNotReported() {
+    void applicationWhoseFetchDidNotFitIsUnverified() {
         written = true;
         for (char c = 'a'; c < 20_000; c++) {
             fetchAdded("crowd-" + c, 0);
@@ -108,6 +116,51 @@ class ViewConsumersTest {
         connect("untracked");
 
         assertThat(poll(ViewConsumers.GRACE_MS, true)).isZero();
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void restartedLeaderReportsAnUnfinishedCheck(boolean unfinished, int reports) {
+        LocalController controller = controllerWith(2);
+        connect("alone");
+        poll(0, true);
+        controller.apply(consumers.toStore().orElseThrow());
+        assertThat(controller.image().config((byte) 113, "unchecked")).isEqualTo(Map.of(VIEW + ":1", "0"));
+        consumers.onImage(after, controller.image());
+        if (!unfinished) {
+            fetchAdded("alone", 0);
+        }
+        poll(ViewConsumers.GRACE_MS, true);
+        poll(ViewConsumers.GRACE_MS, true);
+        consumers.toStore().ifPresent(controller::apply);
+
+        ViewConsumers restarted = new ViewConsumers(1, () -> nowMs, null, skipped);
+        restarted.onImage(ClusterImage.EMPTY, withNewLeader(controller.image()));
+        restarted.toStore().ifPresent(controller::apply);
+
+        assertThat(controller.image().config((byte) 113, "unchecked")).isEmpty();
+
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isEqualTo(reports);
+    }
+
+    @Test
+    void replacedLeaderReportsOnlyTheApplicationsThatItHasNotVerified() {
+        connect("quick");
+        connect("app1-7");
+        connect("app2-7");
+        fetchAdded("app1-8", 0);
+        consumers.onImage(after, withNewLeader(after));
+
+        assertThat(poll(0, true)).isZero();
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isOne();
+    }
+
+    private static ClusterImage withNewLeader(ClusterImage after) {
+        int shard = after.shardOf(after.topic(VIEW).orElseThrow(), 1).id();
+        return after.apply(
+                after.version() + 1,
+                List.of(new MetadataRecord.ShardChanged(new ShardImage(shard, List.of(1), List.of(1), 1, 9, 9, 1))));
     }
 
     /** Returns the number of reports so far. */

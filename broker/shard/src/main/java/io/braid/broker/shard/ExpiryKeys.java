@@ -1,5 +1,7 @@
 package io.braid.broker.shard;
 
+import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
@@ -13,33 +15,41 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Chooses the selections that get {@link ExpiryMarks}: all views, all wide topics, and the patterns and other topics that
- * clients have scanned on this broker. The keys are stored in the logs, so their hash must not change. Thread-safe.
+ * clients have {@linkplain ScannedSelections scanned}. The keys are stored in the logs, so their hash must not change. Thread-safe.
  */
 public final class ExpiryKeys {
     /** Clients scan a topic of up to this many partitions only if they are configured to. */
     private static final int NARROW_PARTITIONS = 256;
 
-    private static final int MAX_SCANNED = 256;
+    /** The selections that this broker has served since the metadata last had them all. */
+    private final Map<String, Predicate<TopicImage>> recent = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final Map<Integer, Predicate<TopicImage>> scanned = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, Predicate<TopicImage>> parsed = new HashMap<>();
+    /** Covers the selections that have left {@link #recent} for a retention check with an older image. */
+    private Set<String> stored = Set.of();
+
+    private volatile Consumer<String> unmarked = fields -> {};
 
     public static int ofView(String prefix) {
         return hash("view " + prefix);
     }
 
     public static int ofTopic(Uuid id) {
-        return hash("topic " + id);
+        return hash(ScannedSelections.TOPIC + id);
     }
 
     public static int ofPattern(String regex) {
-        return hash("pattern " + regex);
+        return hash(ScannedSelections.PATTERN + regex);
     }
 
     private static int hash(String selection) {
@@ -51,28 +61,61 @@ public final class ExpiryKeys {
     public void onScan(TopicImage topic) {
         if (topic.partitionCount() <= NARROW_PARTITIONS) {
             Uuid id = topic.id();
-            remember(ofTopic(id), other -> other.id().equals(id));
+            remember(ScannedSelections.TOPIC + id, other -> other.id().equals(id));
         }
     }
 
     public void onScan(String regex, Predicate<String> matches) {
-        remember(ofPattern(regex), topic -> matches.test(topic.name()));
+        remember(ScannedSelections.PATTERN + regex, topic -> matches.test(topic.name()));
     }
 
-    private synchronized void remember(int key, Predicate<TopicImage> selects) {
-        scanned.put(key, selects);
-        if (scanned.size() > MAX_SCANNED) {
-            scanned.remove(scanned.keySet().iterator().next());
+    private synchronized void remember(String selection, Predicate<TopicImage> selects) {
+        recent.put(selection, selects);
+        if (recent.size() > 2 * ScannedSelections.MAX) {
+            recent.remove(recent.keySet().iterator().next());
         }
     }
 
-    private synchronized Map<Integer, Predicate<TopicImage>> scanned() {
-        return new HashMap<>(scanned);
+    /** Sets the receiver of the key=value pairs that describe records which expire without a mark. */
+    public void reportUnmarkedTo(Consumer<String> receiver) {
+        unmarked = receiver;
+    }
+
+    void onUnmarked(String fields) {
+        unmarked.accept(fields);
+    }
+
+    /** Returns the command that stores the recently scanned selections, until the image has them. */
+    public synchronized Optional<Command> toStore(ClusterImage image, long wallMs) {
+        if (recent.isEmpty() || image.metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
+            return Optional.empty();
+        }
+        Optional<Command> command = ScannedSelections.store(
+                image,
+                recent.keySet(),
+                TimeUnit.MILLISECONDS.toDays(wallMs),
+                selection -> onUnmarked(selection.replaceFirst(" ", "=") + " reason=too_many_scans"));
+        if (command.isEmpty()) {
+            stored = ScannedSelections.in(image).keySet();
+            recent.clear();
+        }
+        return command;
+    }
+
+    private synchronized Map<Integer, Predicate<TopicImage>> scanned(ClusterImage image) {
+        Set<String> selections = new HashSet<>(ScannedSelections.in(image).keySet());
+        selections.addAll(stored);
+        parsed.keySet().retainAll(selections);
+        selections.forEach(selection -> parsed.computeIfAbsent(selection, ScannedSelections::parse));
+        Map<Integer, Predicate<TopicImage>> all = new HashMap<>();
+        parsed.forEach((selection, selects) -> all.put(hash(selection), selects));
+        recent.forEach((selection, selects) -> all.put(hash(selection), selects));
+        return all;
     }
 
     /** Returns the selections for one retention check, which one thread at a time may use. */
     public ExpiryMarks.Selections in(ClusterImage image) {
-        return new Lookup(image, scanned());
+        return new Lookup(image, scanned(image));
     }
 
     /** Remembers the keys of the last topic, because retention visits the partitions in order. */

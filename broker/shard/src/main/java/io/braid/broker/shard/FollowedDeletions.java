@@ -9,13 +9,15 @@ import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.PartitionRetention;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the {@link ExpiryMarks} for partitions that follow another log start offset: mirrored partitions, and the
+ * Appends the {@link ExpiryMarks} for deletions other than retention: DeleteRecords, mirrored partitions, and the
  * leftovers of moves. The marks precede the deletion in the log, so a failover cannot keep the deletion without them.
  * Owned by the shard thread.
  */
@@ -31,6 +33,11 @@ final class FollowedDeletions {
     private final ShardReplica replica;
     private final ShardHost.Context context;
 
+    /** The request that {@link #markOne} can still extend, or null. */
+    private Request collecting;
+
+    private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
+
     FollowedDeletions(ShardHost host, ShardReplica replica, ShardHost.Context context) {
         this.host = host;
         this.replica = replica;
@@ -45,6 +52,31 @@ final class FollowedDeletions {
         Request request = new Request(deletions, host.leaderEpoch(), new CompletableFuture<>());
         host.submit(nowMs -> lookUp(request, 1, nowMs));
         return request.done;
+    }
+
+    /** Returns whether a view or scan reads the last record of a deletion. */
+    boolean needsMark(Uuid topicId, int partition, long newLogStart) {
+        ClusterImage image = context.moves().get().image();
+        return image.metadataVersion() >= MetadataVersion.EXPIRY_MARKS
+                && !context.expiryKeys()
+                        .in(image)
+                        .including(topicId, partition, newLogStart - 1)
+                        .isEmpty();
+    }
+
+    /** Like {@link #mark}. The deletions that arrive during one lookup share the next. */
+    CompletableFuture<Void> markOne(LogStartAdvance deletion) {
+        if (collecting == null) {
+            Request request = new Request(new ArrayList<>(), host.leaderEpoch(), new CompletableFuture<>());
+            collecting = request;
+            var unused = previous.whenComplete((done, failure) -> host.submit(nowMs -> {
+                collecting = null;
+                lookUp(request, 1, nowMs);
+            }));
+            previous = request.done;
+        }
+        collecting.deletions.add(deletion);
+        return collecting.done;
     }
 
     private void lookUp(Request request, int attempt, long nowMs) {
@@ -74,6 +106,7 @@ final class FollowedDeletions {
     /** Lets the deletion proceed, because unreadable records must expire too. */
     private void giveUp(Request request, Exception cause) {
         LOG.warn("event=expiry_mark_skipped shard={} reason=\"{}\"", host.shardId(), cause.toString());
+        context.expiryKeys().onUnmarked("shard=" + host.shardId() + " reason=expiry_mark_skipped");
         request.done.complete(null);
     }
 

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides whether retention has overtaken a reader of one shard. A position below the selection's {@linkplain
  * io.braid.log.retention.ExpiryMarks expiry mark} does not prove that: partitions expire at different times, so a reader
- * that starts with the oldest record also passes deleted ones. Requests do not identify readers, so this class remembers
- * the ranges, or <em>trails</em>, that such readers have covered since the last expiry ahead of them. Thread-safe.
+ * that starts with the oldest record also passes deleted ones. This class therefore remembers the ranges,
+ * or <em>trails</em>, that each application has covered since the last expiry ahead of them. Thread-safe.
  */
 public final class ReaderTrails {
     private static final int MAX_TRAILS = 128;
@@ -16,7 +16,7 @@ public final class ReaderTrails {
     /** The time in which a reader can return to an earlier offset of its trail, as after a rebalance. */
     static final long REWIND_NS = TimeUnit.MINUTES.toNanos(5);
 
-    private record Trail(int key, long stamp, long from, long to, long usedNs) {
+    private record Trail(String application, int key, long stamp, long from, long to, long usedNs) {
         boolean has(long offset, long nowNs) {
             return offset == to || (from <= offset && offset < to && nowNs - usedNs < REWIND_NS);
         }
@@ -44,21 +44,26 @@ public final class ReaderTrails {
     /**
      * Records a read from below a mark, and returns whether the reader has lost records.
      *
+     * @param application the reader, which no trail of another application excuses
      * @param stamp the {@linkplain io.braid.log.retention.ExpiryHistory#stampFrom stamp} for the requested offset
      * @param from the requested offset; 0 starts with the oldest record
      * @param first the lowest offset at which the reader can continue after this response
      * @param next the highest such offset
      */
-    public synchronized boolean onRead(int key, long stamp, long from, long first, long next, long nowNs) {
+    public synchronized boolean onRead(
+            String application, int key, long stamp, long from, long first, long next, long nowNs) {
         long position = from == 0 ? first : from;
         for (Trail trail : trails) {
-            if (trail.key == key && trail.stamp >= stamp && trail.has(position, nowNs)) {
+            if (trail.key == key
+                    && trail.application.equals(application)
+                    && trail.stamp >= stamp
+                    && trail.has(position, nowNs)) {
                 trails.remove(trail);
-                trails.add(new Trail(key, trail.stamp, trail.from, Math.max(trail.to, next), nowNs));
+                trails.add(new Trail(application, key, trail.stamp, trail.from, Math.max(trail.to, next), nowNs));
                 return false;
             }
         }
-        trails.add(new Trail(key, stamp, first, next, nowNs));
+        trails.add(new Trail(application, key, stamp, first, next, nowNs));
         if (trails.size() > MAX_TRAILS) {
             trails.remove();
         }

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class ShardDeletions {
     private final TransactionParticipant.Host host;
     private final ShardStore log;
     private final ShardReplica replica;
+    private final FollowedDeletions marks;
     private final RetentionChecks checks;
     private final ShardRetention retention;
 
@@ -37,11 +39,13 @@ final class ShardDeletions {
             TransactionParticipant.Host host,
             ShardStore log,
             ShardReplica replica,
+            FollowedDeletions marks,
             RetentionChecks checks,
             Executor background) {
         this.host = host;
         this.log = log;
         this.replica = replica;
+        this.marks = marks;
         this.checks = checks;
         this.retention = new ShardRetention(host, log, replica, checks, background);
     }
@@ -52,6 +56,16 @@ final class ShardDeletions {
      * @param newLogStart an offset, or a negative number for the high watermark
      */
     void moveLogStart(Uuid topicId, int partition, long newLogStart, long nowMs, Shards.LogStartCallback response) {
+        moveLogStart(topicId, partition, newLogStart, false, nowMs, response);
+    }
+
+    private void moveLogStart(
+            Uuid topicId,
+            int partition,
+            long newLogStart,
+            boolean marked,
+            long nowMs,
+            Shards.LogStartCallback response) {
         host.appendPending(nowMs);
         int row = replica.find(topicId, partition);
         long target = newLogStart < 0 && row >= 0 ? replica.highWatermark(row) : newLogStart;
@@ -65,6 +79,20 @@ final class ShardDeletions {
             response.onComplete(Errors.OFFSET_OUT_OF_RANGE, -1);
         } else if (target <= replica.logStartOffset(row)) {
             response.onComplete(Errors.NONE, replica.logStartOffset(row));
+        } else if (!marked && marks.needsMark(topicId, partition, target)) {
+            var deletion = new LogStartAdvance(
+                    topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition, target);
+            var unused = marks.markOne(deletion).whenComplete((done, failure) -> {
+                if (failure == null) {
+                    host.submit(laterMs -> moveLogStart(topicId, partition, target, true, laterMs, response));
+                } else {
+                    response.onComplete(
+                            failure instanceof LogFullException
+                                    ? Errors.KAFKA_STORAGE_ERROR
+                                    : Errors.NOT_LEADER_OR_FOLLOWER,
+                            -1);
+                }
+            });
         } else {
             try {
                 replica.appendLogStart(topicId, partition, target, nowMs);

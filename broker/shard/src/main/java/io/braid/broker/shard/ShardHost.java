@@ -117,12 +117,13 @@ final class ShardHost implements TransactionParticipant.Host {
         this.openTransactions = context.transactionLimit().open();
         replica.limitTransactions(openTransactions);
         this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
-        this.deletions = new ShardDeletions(this, store, replica, log.retentionChecks(), context.background());
+        FollowedDeletions followed = new FollowedDeletions(this, replica, context);
+        this.deletions =
+                new ShardDeletions(this, store, replica, followed, log.retentionChecks(), context.background());
         this.sweep = new DeletedTopicSweep(
                 this, store, () -> context.moves().get().image(), context.background(), deletions);
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
-        FollowedDeletions followed = new FollowedDeletions(this, replica, context);
         this.appends = new ShardAppends(this, replica, transactions, closed, followed, context.counters());
         this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
         ShardMoves.Reader reader = (row, from, end, maxBytes) ->

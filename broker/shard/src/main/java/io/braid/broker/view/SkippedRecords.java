@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,9 @@ import org.slf4j.LoggerFactory;
 public final class SkippedRecords {
     private static final Logger LOG = LoggerFactory.getLogger(SkippedRecords.class);
     private static final int MAX_LINES_PER_MINUTE = 64;
+    private static final int MAX_NAME = 64;
+    private static final Pattern INSTANCE =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|(?<!\\p{Alnum})\\d++(?!\\p{Alnum})");
 
     /** The values of the metric's label. */
     public enum Cause {
@@ -26,7 +30,10 @@ public final class SkippedRecords {
         OLD_FORMAT("a view omitted records that an early release had stored", "read those topics directly"),
         ADDED_PARTITIONS(
                 "a consumer missed the first records of a partition that was added to its view",
-                "make that consumer read the partition from offset 0");
+                "make that consumer read the partition from offset 0"),
+        UNVERIFIED(
+                "the broker could not check whether readers of a view or scan have missed records",
+                "check those readers for gaps");
 
         public final String problem;
         public final String fix;
@@ -48,6 +55,15 @@ public final class SkippedRecords {
 
     public SkippedRecords(NodeRuntime runtime) {
         this.runtime = runtime;
+    }
+
+    /** Returns a client id without the UUIDs and separate numbers that distinguish the instances of one application. */
+    public static String applicationOf(String clientId) {
+        if (clientId == null) {
+            return "";
+        }
+        String name = INSTANCE.matcher(clientId).replaceAll("*");
+        return name.length() <= MAX_NAME ? name : name.substring(0, MAX_NAME) + Integer.toHexString(name.hashCode());
     }
 
     /** Reports one read, which {@code fields} describes as key=value pairs. */

@@ -44,6 +44,8 @@ public final class ViewReader {
     /** Null unless this reader serves a consumer. */
     private SkippedRecords skipped;
 
+    private String application;
+
     private LogOrderReader log = new LogOrderReader();
 
     /** The shard's leader epoch at the last {@link #seek}. */
@@ -84,7 +86,8 @@ public final class ViewReader {
     }
 
     /** Makes this reader report the records that its consumer misses. */
-    public ViewReader reportingTo(SkippedRecords reports) {
+    public ViewReader reportingTo(SkippedRecords reports, String consumer) {
+        application = consumer;
         skipped = reports;
         return this;
     }
@@ -228,10 +231,11 @@ public final class ViewReader {
         if (sharedLog
                 .marks()
                 .trails()
-                .onRead(expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs())) {
+                .onRead(application, expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs())) {
             skipped.report(
                     SkippedRecords.Cause.RETENTION,
-                    "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset);
+                    "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset + " client_id="
+                            + application);
         }
     }
 

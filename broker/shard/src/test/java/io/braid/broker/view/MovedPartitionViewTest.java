@@ -181,7 +181,7 @@ class MovedPartitionViewTest {
                         names,
                         new ViewImage(view),
                         false)
-                .reportingTo(skipped)
+                .reportingTo(skipped, "reader")
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

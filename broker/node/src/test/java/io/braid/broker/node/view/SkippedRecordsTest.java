@@ -3,6 +3,7 @@ package io.braid.broker.node.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.NodeInternals;
 import io.braid.broker.node.RawScanner;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
@@ -14,7 +15,10 @@ import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ShardPosition;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -136,7 +140,7 @@ class SkippedRecordsTest {
         String behind = cursor("wide", "earliest");
         String narrow = cursor("wide", "earliest&partition=0");
         try (RawScanner scanner = new RawScanner(node, "wide")) {
-            ShardPosition ofPattern = scanPattern(scanner, scanner.positions.get(0))
+            ShardPosition ofPattern = scanPattern(scanner, scanner.positions.get(0), "wi.*")
                     .shards()
                     .get(0)
                     .next();
@@ -152,7 +156,7 @@ class SkippedRecordsTest {
             assertThat(reports("retention")).isEqualTo(before);
 
             assertThat(read("wide", behind).findValuesAsText("code")).containsExactly("RECORDS_DELETED");
-            assertThat(scanPattern(scanner, ofPattern).overtaken()).isTrue();
+            assertThat(scanPattern(scanner, ofPattern, "wi.*").overtaken()).isTrue();
             assertThat(scanner.locate(false, new PartitionOffset(0, 1, -1)).overtaken())
                     .isTrue();
             assertThat(reports("retention")).isEqualTo(before + 3);
@@ -161,9 +165,56 @@ class SkippedRecordsTest {
         }
     }
 
-    private static ScanFetchResponse.Result scanPattern(RawScanner scanner, ShardPosition from) {
+    @Test
+    void patternIsTrackedAcrossARestart() throws Exception {
+        create("stopped", 1);
+        write("stopped");
+        ShardPosition behind;
+        try (RawScanner scanner = new RawScanner(node, "stopped")) {
+            behind = scanPattern(scanner, scanner.positions.get(0), "stop.*")
+                    .shards()
+                    .get(0)
+                    .next();
+        }
+        write("stopped");
+        Waits.await("the pattern is stored").until(() -> NodeInternals.image(node.node())
+                .config((byte) 111, "scanned")
+                .containsKey("pattern stop.*"));
+        node.close();
+        start(data);
+        expire("stopped");
+
+        try (RawScanner scanner = new RawScanner(node, "stopped")) {
+            assertThat(scanPattern(scanner, behind, "stop.*").overtaken()).isTrue();
+        }
+    }
+
+    @Test
+    void deletedRecordIsReportedAlthoughAnotherApplicationHasJustPassedIt() throws Exception {
+        create("cut.a", 1);
+        create("cut.kept", 1);
+        createView("cut");
+        write("cut.kept", "cut.kept", "cut.a", "cut.kept");
+        String behind = cursor("cut", "earliest&limit=2");
+        long before = reports("retention");
+        try (var admin = node.admin();
+                var other = node.consumer("auto.offset.reset", "earliest")) {
+            admin.deleteRecords(Map.of(new TopicPartition("cut.a", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+            other.assign(List.of(new TopicPartition("cut", 0)));
+            Waits.await("the new consumer reads")
+                    .until(() -> !other.poll(Duration.ofMillis(20)).isEmpty());
+        }
+        assertThat(reports("retention")).isEqualTo(before);
+
+        assertThat(read("cut", behind).get("records")).hasSize(1);
+        assertThat(reports("retention")).isEqualTo(before + 1);
+    }
+
+    private static ScanFetchResponse.Result scanPattern(RawScanner scanner, ShardPosition from, String regex) {
         var all = new ScanFetchRequest.Selection(
-                Uuid.ZERO_UUID, RangeSet.range(0, PatternSlots.COUNT), 0, List.of(from), "wi.*", 0);
+                Uuid.ZERO_UUID, RangeSet.range(0, PatternSlots.COUNT), 0, List.of(from), regex, 0);
         return scanner.send(0, List.of(all)).join().results().get(0);
     }
 
