@@ -47,6 +47,16 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(check.problems(objects), [])
         self.assertLessEqual({"serviceAccountName", "priorityClassName", "nodeSelector", "tolerations", "imagePullSecrets"}, set(pod(objects)["spec"]))
 
+    def test_streams_get_a_service_and_are_not_exposed_without_authentication(self):
+        exposed = "--set=streams.enabled=true,streams.type=LoadBalancer"
+        self.assertIn("set streams.keysSecret", helm("template", "braid", CHART, exposed).stderr)
+        objects = render(exposed, "--set=security.enabled=true,streams.keysSecret=keys,streams.allowedOrigins={https://a.example,https://b.example}")
+        self.assertEqual(check.problems(objects), [])
+        self.assertEqual(objects["Service/braid-streams"]["spec"]["type"], "LoadBalancer")
+        self.assertEqual(objects["ConfigMap/braid"]["data"]["BRAID_STREAM_ALLOWED_ORIGINS"], "https://a.example,https://b.example")
+        self.assertEqual(objects["ConfigMap/braid-secure"]["data"]["BRAID_LISTENER_SECURITY_PROTOCOL_MAP"], "ADMIN:SSL,STREAM:SSL")
+        self.assertNotIn("Service/braid-streams", render("--set=streams=null"))
+
     def test_values_of_the_guide_enable_every_feature(self):
         values = Path("docs/guides/deploy.md").read_text().partition("```yaml")[2].partition("```")[0]
         objects = render(*[f"--set-json={key}={json.dumps(value)}" for key, value in yaml.safe_load(values).items()])

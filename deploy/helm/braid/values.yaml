@@ -82,6 +82,16 @@ gateway:
   # Permits a gateway without security.enabled. Anyone who can reach it has full access.
   allowPlaintext: false
 
+# The HTTP listener for browsers and services, behind the Service RELEASE-streams. It uses TLS with security.enabled.
+streams:
+  enabled: false
+  port: 9645
+  type: ClusterIP
+  annotations: {}
+  allowedOrigins: []
+  # A Secret whose entry `keys` is the file from `braid tokens add-key`.
+  keysSecret: ""
+
 monitoring:
   # A PodMonitor and a PrometheusRule for the Prometheus Operator.
   podMonitor: false

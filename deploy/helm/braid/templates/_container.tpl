@@ -17,6 +17,11 @@ volumeMounts:
   # Native libraries of the compression codecs are unpacked here.
   - name: tmp
     mountPath: /tmp
+  {{- if (.Values.streams).keysSecret }}
+  - name: stream-keys
+    mountPath: /etc/braid-streams
+    readOnly: true
+  {{- end }}
   {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 envFrom:
   - configMapRef:

@@ -26,6 +26,12 @@
   {{- if and .gateway.enabled (not .security.enabled) (not .gateway.allowPlaintext) }}
     {{- fail "gateway.enabled=true would expose an unsecured cluster; set security.enabled or gateway.allowPlaintext" }}
   {{- end }}
+  {{- if and (.streams).enabled (ne (.streams.type | default "ClusterIP") "ClusterIP") (not (or .security.enabled .streams.keysSecret)) }}
+    {{- fail (printf "streams.type=%s would expose all topics without authentication; set streams.keysSecret or security.enabled" .streams.type) }}
+  {{- end }}
+  {{- if and (or (.streams).keysSecret (.streams).allowedOrigins) (not .streams.enabled) }}
+    {{- fail "streams.enabled is false, so the other streams values have no effect; set it" }}
+  {{- end }}
   {{- if and .security.secretName (not .security.enabled) }}
     {{- fail (printf "security.secretName=%s does not secure the cluster by itself; set security.enabled" .security.secretName) }}
   {{- end }}
@@ -34,7 +40,7 @@
   {{- end }}
   {{- range list "node.id" "broker.id" "process.roles" "broker.rack" "log.dir" "log.dirs" "controller.quorum.voters" "remote.storage.url"
       "listeners" "advertised.listeners" "listener.security.protocol.map" "admin.listener" "controller.listener" "raft.listener"
-      "inter.broker.listener" "advertised.inter.broker.listener" }}
+      "inter.broker.listener" "advertised.inter.broker.listener" "stream.listener" }}
     {{- if hasKey $.Values.config . }}
       {{- fail (printf "config sets %s, which the chart manages; remove the key" .) }}
     {{- end }}

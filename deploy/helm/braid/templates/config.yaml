@@ -14,6 +14,14 @@
   {{- $_ := set $keys "listener.security.protocol.map" "GATEWAY:PLAINTEXT" }}
   {{- $_ := set $keys "listener.name.gateway.gateway" true }}
 {{- end }}
+{{- if (.Values.streams).enabled }}
+  {{- $service := print .Release.Name "-streams" }}
+  {{- $qualified := print $service "." .Release.Namespace }}
+  {{- $_ := set $keys "stream.listener" "0.0.0.0:9645" }}
+  {{- $_ := set $keys "http.host.names" (printf "%s,%s,%s.svc,%s.svc.cluster.local" $service $qualified $qualified $qualified) }}
+  {{- with .Values.streams.allowedOrigins }}{{ $_ := set $keys "stream.allowed.origins" (join "," .) }}{{ end }}
+  {{- if .Values.streams.keysSecret }}{{ $_ := set $keys "stream.token.keys.file" "/etc/braid-streams/keys" }}{{ end }}
+{{- end }}
 {{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
 # Holds keys of docs/reference/configuration.md as BRAID_<KEY>. Changes take effect when the pods restart.
 apiVersion: v1

@@ -108,6 +108,10 @@ spec:
               containerPort: 9095
             - name: admin
               containerPort: 9644
+            {{- if (.Values.streams).enabled }}
+            - name: streams
+              containerPort: 9645
+            {{- end }}
             {{- if .Values.gateway.enabled }}
             - name: gateway
               containerPort: 9096
@@ -138,6 +142,12 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 256Mi
+        {{- with (.Values.streams).keysSecret }}
+        - name: stream-keys
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 0440
+        {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata:
