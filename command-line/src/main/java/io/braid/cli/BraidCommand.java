@@ -34,6 +34,7 @@ import io.braid.cli.secure.SecureCommand;
 import io.braid.cli.shards.BalancerCommand;
 import io.braid.cli.shards.ShardsCommand;
 import io.braid.cli.storage.StorageCommand;
+import io.braid.cli.tokens.TokensCommand;
 import io.braid.cli.topics.TopicsCommand;
 import io.braid.cli.transactions.TransactionsCommand;
 import io.braid.cli.users.UsersCommand;
@@ -144,6 +145,7 @@ final class BraidCommand {
         commands.put("queues", () -> QueuesCommand.class);
         commands.put("transactions", () -> TransactionsCommand.class);
         commands.put("users", () -> UsersCommand.class);
+        commands.put("tokens", () -> TokensCommand.class);
         commands.put("acls", () -> AclsCommand.class);
         commands.put("quotas", () -> QuotasCommand.class);
         commands.put("rules", () -> RulesCommand.class);

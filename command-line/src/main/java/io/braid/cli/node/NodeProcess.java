@@ -9,6 +9,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeConfigSources;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.ShellValues;
+import io.braid.broker.config.StreamKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ExitCode;
@@ -83,6 +84,7 @@ public final class NodeProcess {
             show(NodeKeys.ADVERTISED_LISTENERS, addresses.advertised());
             show(NodeKeys.INTER_BROKER_LISTENER, List.of(addresses.interBroker()));
             show(NodeKeys.ADVERTISED_INTER_BROKER_LISTENER, List.of(addresses.interBrokerAdvertised()));
+            config.values().get(StreamKeys.LISTENER).ifPresent(address -> show(StreamKeys.LISTENER, List.of(address)));
         }
         if (config.node().isController()) {
             show(NodeKeys.CONTROLLER_LISTENER, List.of(addresses.controller()));

@@ -1,0 +1,123 @@
+package io.braid.broker.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.braid.broker.http.Exchange;
+import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.StreamServer;
+import io.braid.broker.node.Limit;
+import io.braid.protocol.network.DescriptorBudget;
+import io.braid.protocol.network.ListenerSecurity;
+import io.braid.protocol.network.NetworkListener;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Checks the limits on connections, with a service that admits only the path /v1/admit, and never ends a request by itself. */
+class StreamServerTest {
+    private final BlockingQueue<Exchange> exchanges = new LinkedBlockingQueue<>();
+    private final StreamServer server = new StreamServer(NodeRuntime.SYSTEM, 1, 64 << 10, new DescriptorBudget());
+    private final List<Socket> sockets = new ArrayList<>();
+    private InetSocketAddress address;
+
+    @BeforeEach
+    void bind() throws IOException {
+        address = server.bind(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                exchange -> {
+                    if (exchange.request().path().equals("/v1/admit")) {
+                        exchange.admit();
+                    }
+                    exchanges.add(exchange);
+                },
+                ListenerSecurity.NONE,
+                NetworkListener.NONE);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        server.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    private Socket send(String bytes) throws IOException {
+        Socket socket = new Socket(address.getAddress(), address.getPort());
+        sockets.add(socket);
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        return socket;
+    }
+
+    /** Opens an HTTP/2 connection with prior knowledge, and sends GET requests. It does not acknowledge the server's settings. */
+    private Socket sendHttp2(String path, int requests) throws IOException {
+        String headers = "\202\206\1\1x\4" + (char) path.length() + path;
+        StringBuilder frames = new StringBuilder("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
+        for (int id = 1; id < 2 * requests; id += 2) {
+            frames.append(
+                    "\0\0" + (char) headers.length() + "\1\5\0\0" + (char) (id >> 8) + (char) (id & 0xFF) + headers);
+        }
+        return send(frames.toString());
+    }
+
+    private static void readUntil(Socket socket, String expected) throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf(expected) < 0) {
+            int next = socket.getInputStream().read();
+            assertThat(next).isNotNegative();
+            text.append((char) next);
+        }
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.SHARED,
+            of = "Stream listener: connections without an authenticated request",
+            value = 20,
+            unit = "% in addition to the listener's memory",
+            error = "the oldest connection of the busiest address is closed")
+    void idleConnectionsEvictOnlyEachOther() throws Exception {
+        List<Socket> admitted = List.of(send("GET /v1/admit HTTP/1.1\r\n\r\n"), sendHttp2("/v1/admit", 1));
+        List<Exchange> waiting = List.of(exchanges.take(), exchanges.take());
+        Socket oldest = send("");
+
+        sendHttp2("/", 100);
+        for (int i = 0; i < 10; i++) {
+            send("GET / HTTP/1.1\r\nunfinished: " + "x".repeat(10_000));
+        }
+
+        assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+        await().until(() -> server.connectionCount() <= 4);
+        waiting.forEach(exchange -> exchange.respond(Response.json(Map.of("alive", true))));
+        for (Socket socket : admitted) {
+            readUntil(socket, "alive");
+        }
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Concurrent requests on one HTTP/2 connection",
+            value = HttpLimits.MAX_HTTP2_STREAMS,
+            unit = "requests",
+            error = "REFUSED_STREAM")
+    void excessStreamsAreRefused() throws Exception {
+        readUntil(sendHttp2("/v1/admit", HttpLimits.MAX_HTTP2_STREAMS + 1), "\0\0\4\3\0"); // RST_STREAM
+
+        assertThat(exchanges).hasSize(HttpLimits.MAX_HTTP2_STREAMS);
+    }
+}

@@ -1,0 +1,58 @@
+package io.braid.cli.tokens;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.token.IssuerKeyFile;
+import io.braid.broker.token.StreamToken;
+import io.braid.broker.token.TokenScope;
+import io.braid.broker.token.TokenVerifier;
+import io.braid.cli.CommandLineRun;
+import io.braid.cli.console.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TokensCommandTest {
+    @TempDir
+    Path directory;
+
+    private CommandLineRun run(String line) {
+        return CommandLineRun.of(Stream.concat(
+                        Stream.of(("tokens " + line).split(" ")), Stream.of("--file=" + directory.resolve("keys")))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void tokenIsValidUntilItsKeyIsRemoved() throws IOException {
+        String secret = run("add-key first").out().strip();
+        run("add-key chat --issuer User:ann");
+        String encoded = run("create chat --prefix chat. --key a,ü --operation write --expires-in 2d")
+                .out()
+                .strip();
+        TokenVerifier verifier = new TokenVerifier(() -> System.currentTimeMillis() + 86_400_000, user -> () -> true);
+        new IssuerKeyFile(directory.resolve("keys"), verifier).reload();
+
+        StreamToken token = verifier.verify(encoded);
+
+        assertThat(token.issuer().principal()).hasToString("User:ann");
+        assertThat(token.scope())
+                .isEqualTo(TokenScope.of(
+                        Map.of("prefix", "chat.", "keys", List.of("a,ü"), "operations", List.of("write"))));
+        assertThat(run("remove-key chat").code()).isZero();
+        assertThat(directory.resolve("keys")).hasContent("first " + secret + " ANONYMOUS");
+    }
+
+    @Test
+    void mistakesAreExplained() {
+        run("add-key chat");
+        assertThat(run("add-key chat").err()).contains("already has the key chat");
+        assertThat(run("remove-key other").err()).contains("has no key other");
+        assertThat(run("create chat").err()).contains("topics or a prefix");
+        assertThat(run("create chat --topic chat/42").err()).contains("chat.42");
+        assertThat(run("create chat --topic a --operation alter").code()).isEqualTo(ExitCode.USAGE);
+    }
+}
