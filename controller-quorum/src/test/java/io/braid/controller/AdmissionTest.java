@@ -22,6 +22,7 @@ class AdmissionTest {
         "max.message.bytes, 15728641, false",
         "message.max.bytes, ' 2147483647', false",
         "max.message.bytes, many, true",
+        "value.subject.name.strategy, RecordNameStrategy, false",
         "retention.ms, 15728641, true"
     })
     void configsUnreadableByOlderReleasesRequireNewerLevel(String key, String value, boolean always) {
