@@ -34,6 +34,7 @@ import io.braid.perf.routing.RoutingCommand;
 import io.braid.perf.scaling.FillCommand;
 import io.braid.perf.scaling.PartitionsCommand;
 import io.braid.perf.scaling.StabilityCommand;
+import io.braid.perf.streams.StreamsCommand;
 import io.braid.perf.transactions.TransactionLoadCommand;
 import io.braid.perf.validation.ValidationCommand;
 import io.braid.perf.view.ViewsCommand;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Command;
             ConnectionsCommand.class,
             OpenConnectionsCommand.class,
             DevicesCommand.class,
+            StreamsCommand.class,
             TenantsCommand.class,
             CatchUpCommand.class,
             ReadBacklogCommand.class,

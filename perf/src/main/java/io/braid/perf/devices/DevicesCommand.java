@@ -1,6 +1,7 @@
 package io.braid.perf.devices;
 
 import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.BrokerMemory;
 import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.LatencyRecorder;

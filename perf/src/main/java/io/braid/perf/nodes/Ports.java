@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 
 /**
  * The ports of local nodes. Node I uses {@code base + 10 * I} for clients, plus 1 for the controller, 2 for Raft, 3 for
- * other brokers, 4 for the admin listener and 5 for the gateway. The ports are below the ephemeral range, so that an
- * outgoing connection cannot take the port of a stopped node.
+ * other brokers, 4 for the admin listener, 5 for the gateway and 6 for the stream listener. The ports are below the
+ * ephemeral range, so that an outgoing connection cannot take the port of a stopped node.
  *
  * @param base the first port of the range, which is not validated
  */
@@ -19,6 +19,7 @@ public record Ports(int base) {
     public static final int BROKER = 3;
     public static final int ADMIN = 4;
     public static final int GATEWAY = 5;
+    public static final int STREAM = 6;
 
     private static final int FIRST = 20_000;
     private static final int LAST = 31_000;
@@ -58,7 +59,7 @@ public record Ports(int base) {
 
     private boolean allFree(int nodes) {
         for (int node = 1; node <= nodes; node++) {
-            for (int kind = KAFKA; kind <= GATEWAY; kind++) {
+            for (int kind = KAFKA; kind <= STREAM; kind++) {
                 try (ServerSocket socket = new ServerSocket()) {
                     socket.setReuseAddress(true);
                     socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), of(node, kind)));

@@ -1,8 +1,5 @@
-package io.braid.perf.devices;
+package io.braid.perf.measure;
 
-import io.braid.perf.measure.Jcmd;
-import io.braid.perf.measure.ProcessStats;
-import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,14 +12,14 @@ import java.util.regex.Pattern;
  * @param heapBytes the live objects after a full collection
  * @param nativeBytes the outstanding malloc allocations, which include direct buffers and native TLS state
  */
-record BrokerMemory(double heapBytes, double nativeBytes) {
+public record BrokerMemory(double heapBytes, double nativeBytes) {
     private static final Pattern MALLOC = Pattern.compile("C-Heap outstanding allocations: (\\d+)K");
 
     /** HotSpot frees the unused working memory of its compilers every five seconds. */
     private static final long COMPILER_CLEANUP_MS = 5_500;
 
     /** Measures idle brokers. Blocks for several seconds. */
-    static BrokerMemory of(List<Long> pids) throws IOException, InterruptedException {
+    public static BrokerMemory of(List<Long> pids) throws IOException, InterruptedException {
         if (pids.isEmpty()) {
             return new BrokerMemory(Double.NaN, Double.NaN);
         }
@@ -40,7 +37,7 @@ record BrokerMemory(double heapBytes, double nativeBytes) {
     }
 
     /** Adds the growth per connection since an earlier measurement. */
-    void putGrowth(ResultLine line, BrokerMemory before, int connections) {
+    public void putGrowth(ResultLine line, BrokerMemory before, int connections) {
         double heap = (heapBytes - before.heapBytes) / connections;
         double malloc = (nativeBytes - before.nativeBytes) / connections;
         line.put("heapBytesPerConnection", heap)

@@ -1,0 +1,305 @@
+package io.braid.perf.streams;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.Ports;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code braid perf streams}: measures the stream listener in cases that alternate within one run. */
+@Command(
+        name = "streams",
+        description = {
+            "Measure live readers and appends over HTTP, on nodes that this command starts.",
+            "Prints a JSON line per case and round, and one with the ratio of the medians. Exits with 1 if a reader"
+                    + " misses a record or receives one twice."
+        })
+public final class StreamsCommand extends PerfCommand {
+    private static final int FEW_READERS = 100;
+    private static final int SPARE_FILES = 1000;
+    private static final OptionalInt NO_VICTIM = OptionalInt.empty();
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "SCENARIO",
+            description = {
+                "topics, keys: 15,000 readers of different topics or keys, against 100 readers.",
+                "fan-out: one stream to 1,000 readers, against --peer.",
+                "appends: 1,000 writers to random streams, against --peer.",
+                "creations: 100 writers of new topics with a first record, against --release.",
+                "failover: 5,000 readers on three nodes; each round kills the next node."
+            })
+    private List<String> scenarios;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "FILE",
+            description = "The server from `cargo install durable-streams`. It uses fsync only with --set flush=group.")
+    private Optional<Path> peer = Optional.empty();
+
+    @Option(
+            names = "--release",
+            paramLabel = "FILE",
+            description = "The launcher of an earlier release; perf/regression.sh --fetch prints one.")
+    private Optional<Path> release = Optional.empty();
+
+    @Option(names = "--connections", paramLabel = "N", description = "Readers or writers (default: by scenario).")
+    private Optional<Integer> connections = Optional.empty();
+
+    @Option(
+            names = "--streams",
+            paramLabel = "N",
+            description =
+                    "Streams for appends. The peer keeps a file open for each, so it gets fewer if ulimit -n requires that.")
+    private int streams = 100_000;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Total appends per second for readers (default: 2000; 20 for fan-out; 1000 for failover).")
+    private Optional<Integer> rate = Optional.empty();
+
+    @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
+    private int size = 256;
+
+    @Option(names = "--rounds", paramLabel = "N", description = "Measurements per case.")
+    private int rounds = 3;
+
+    @Option(names = "--seconds", description = "Time per measurement; doubled for failover.")
+    private int seconds = 5;
+
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time per case.")
+    private int warmUpSeconds = 15;
+
+    @Option(names = "--heap", paramLabel = "SIZE", description = "Maximum heap size per node.")
+    private String heap = "1g";
+
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
+    private final List<StreamServer> servers = new ArrayList<>();
+    private EventLoop loop;
+    private Path directory;
+    private String scenario;
+    private boolean good = true;
+
+    private interface Scenario {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private interface Measurement {
+        void run(ResultLine line, int seconds) throws IOException, InterruptedException;
+    }
+
+    private record Case(String name, Measurement measurement) {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Map<String, Scenario> known = new TreeMap<>(Map.of(
+                "topics", () -> readers(StreamApi.DURABLE),
+                "keys", () -> readers(StreamApi.KEYS),
+                "fan-out", this::fanOut,
+                "appends", this::appends,
+                "creations", this::creations,
+                "failover", this::failover));
+        scenarios.forEach(name ->
+                require(known.containsKey(name), "unknown scenario " + name + "; use one of " + known.keySet()));
+        require(
+                IntStream.of(connections.orElse(1), streams, rate.orElse(1), size, rounds, seconds)
+                        .allMatch(number -> number >= 1),
+                "--connections, --streams, --rate, --size, --rounds and --seconds must be at least 1");
+        require(warmUpSeconds >= 0, "--warm-up must be at least 0, but is " + warmUpSeconds);
+        loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
+        directory = Files.createTempDirectory("braid-streams");
+        try {
+            for (String name : scenarios) {
+                scenario = name;
+                known.get(name).run();
+                servers.forEach(StreamServer::close);
+            }
+        } catch (IOException e) {
+            log(e.getMessage());
+            good = false;
+        } finally {
+            servers.forEach(StreamServer::close);
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
+        if (!good) {
+            log("the run failed; the servers' logs are in " + directory);
+            return 1;
+        }
+        Directories.remove(directory);
+        return 0;
+    }
+
+    private void readers(StreamApi api) throws IOException, InterruptedException {
+        int count = connections.orElse(15_000);
+        int perSecond = rate.orElse(2000);
+        StreamLoad load = load(braid(1), api).withStreams(count);
+        Measurement few = (line, time) -> load.deliver(line, time, Math.min(count, FEW_READERS), perSecond, NO_VICTIM);
+        Measurement many = (line, time) -> load.deliver(line, time, count, perSecond, NO_VICTIM);
+        few.run(line("few"), 1); // so that loaded classes are part of the baseline
+        ResultLine idle = line("idle");
+        load.idle(idle, count);
+        print(idle);
+        compare("p99Ms", List.of(new Case("many", many), new Case("few", few)));
+    }
+
+    private void fanOut() throws IOException, InterruptedException {
+        List<Case> cases = new ArrayList<>();
+        for (StreamServer server : braidAndPeer()) {
+            StreamLoad load = load(server, StreamApi.DURABLE).withStreams(1);
+            // At this scenario's rate, the JIT compiler would need minutes to reach the code for appends.
+            load.deliver(line(server.name()), warmUpSeconds / 2, 1, 2000, NO_VICTIM);
+            cases.add(new Case(
+                    server.name(),
+                    (line, time) -> load.deliver(line, time, connections.orElse(1000), rate.orElse(20), NO_VICTIM)));
+        }
+        compare("p50Ms", cases);
+    }
+
+    private void appends() throws IOException, InterruptedException {
+        int count = connections.orElse(1000);
+        long files =
+                ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
+        List<Case> cases = new ArrayList<>();
+        for (StreamServer server : braidAndPeer()) {
+            int used = cases.isEmpty() ? streams : (int) Math.min(streams, Math.max(1, files - count - SPARE_FILES));
+            log("creating " + used + " streams on " + server.name());
+            StreamLoad load = load(server, StreamApi.DURABLE).withStreams(used);
+            cases.add(new Case(server.name(), (line, time) -> load.append(line, time, count)));
+        }
+        compare("recordsPerS", cases);
+    }
+
+    private void creations() throws IOException, InterruptedException {
+        StreamServer braid = braid(1);
+        List<Case> cases = new ArrayList<>(
+                List.of(creating("durable", braid, StreamApi.DURABLE), creating("records", braid, StreamApi.RECORDS)));
+        if (release.isPresent()) {
+            StreamServer old = started(StreamServer.braid("release", setup(release.get(), 1), Ports.ADMIN));
+            cases.add(creating("release", old, StreamApi.RECORDS));
+        }
+        compare("recordsPerS", cases);
+    }
+
+    private Case creating(String name, StreamServer server, StreamApi api) {
+        StreamLoad load = load(server, api);
+        return new Case(name, (line, time) -> load.create(line, time, connections.orElse(100)));
+    }
+
+    private void failover() throws IOException, InterruptedException {
+        int count = connections.orElse(5000);
+        StreamServer server = braid(3);
+        StreamLoad load = load(server, StreamApi.DURABLE).withStreams(count);
+        for (int round = 1; round <= rounds; round++) {
+            server.start();
+            // A restarted node also needs the warm-up to rejoin the in-sync replicas.
+            measure(
+                    new Case("healthy", (line, time) -> load.deliver(line, time, count, rate.orElse(1000), NO_VICTIM)),
+                    0);
+            OptionalInt victim = OptionalInt.of((round - 1) % 3 + 1);
+            measure(
+                    new Case("killed", (line, time) -> load.deliver(line, 2 * time, count, rate.orElse(1000), victim)),
+                    round);
+        }
+    }
+
+    /** Alternates the cases, and prints the median of each relative to that of the last case. */
+    private void compare(String metric, List<Case> cases) throws IOException, InterruptedException {
+        Map<Case, List<Double>> values = new HashMap<>();
+        for (Case one : cases) {
+            measure(one, 0);
+            values.put(one, new ArrayList<>());
+        }
+        for (int round = 1; round <= rounds; round++) {
+            for (Case one : cases) {
+                values.get(one).add(measure(one, round).get(metric) instanceof Double value ? value : Double.NaN);
+            }
+        }
+        Case last = cases.get(cases.size() - 1);
+        Sample baseline = Sample.of(values.get(last)).orElseThrow();
+        for (Case one : cases.subList(0, cases.size() - 1)) {
+            Sample sample = Sample.of(values.get(one)).orElseThrow();
+            log(scenario + " " + metric + ": " + one.name() + " " + sample.text() + ", " + last.name() + " "
+                    + baseline.text());
+            print(line(one.name())
+                    .put("baseline", last.name())
+                    .put("metric", metric)
+                    .put("ratio", sample.median() / baseline.median()));
+        }
+    }
+
+    /** Runs a case once. Round 0 is the warm-up, which is printed only if it fails. */
+    private Map<String, Object> measure(Case one, int round) throws IOException, InterruptedException {
+        ResultLine line = line(one.name()).put("round", round);
+        one.measurement().run(line, round == 0 ? warmUpSeconds : seconds);
+        Map<String, Object> fields = ResultLine.parse(line.text());
+        boolean failed = fields.getOrDefault("good", true).equals(false);
+        good &= !failed;
+        if (round > 0 || failed) {
+            print(line);
+        }
+        return fields;
+    }
+
+    private ResultLine line(String name) {
+        return new ResultLine(spec.name())
+                .put("scenario", scenario)
+                .put("case", name)
+                .put("size", size)
+                .put("heap", heap)
+                .putAll(settings);
+    }
+
+    private StreamLoad load(StreamServer server, StreamApi api) {
+        return new StreamLoad(loop, server, api, size);
+    }
+
+    private List<StreamServer> braidAndPeer() throws IOException, InterruptedException {
+        List<StreamServer> both = new ArrayList<>(List.of(braid(1)));
+        if (peer.isPresent()) {
+            boolean fsync = settings.getOrDefault("flush", "").equals("group");
+            both.add(started(StreamServer.peer(peer.get(), Files.createTempDirectory(directory, "peer"), fsync)));
+        }
+        return both;
+    }
+
+    private StreamServer braid(int nodes) throws IOException, InterruptedException {
+        return started(StreamServer.braid("braid", setup(BraidNodes.command(), nodes), Ports.STREAM));
+    }
+
+    private BraidNodes.Setup setup(Path launcher, int nodes) throws IOException {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("default.replication.factor", Integer.toString(nodes));
+        return new BraidNodes.Setup(launcher, Files.createTempDirectory(directory, scenario), nodes, heap, all);
+    }
+
+    private StreamServer started(StreamServer server) {
+        servers.add(server);
+        log(scenario + ": " + server.name() + " runs as " + server.cluster().pids());
+        return server;
+    }
+}
