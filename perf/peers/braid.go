@@ -18,11 +18,13 @@ import (
 // braid writes with franz-go and reads with Go's HTTP client. Entities are keys of one topic, or topics.
 type braid struct {
 	topic           string // empty for a topic per entity
+	recordBytes     int    // splits the body of a stream, which has no record boundaries
 	partitions      int
 	settings        map[string]string
 	producerOptions []kgo.Opt
 
 	brokers, apis []string
+	streams       string // the URL of the streams, with a topic per entity
 	producer      *kgo.Client
 	requests      int
 }
@@ -44,7 +46,7 @@ func (b *braid) sibling(topic string, settings map[string]string) *braid {
 func (b *braid) configure(s *session, directories []string) (nodes []*process, err error) {
 	var voters []string
 	for i, directory := range directories {
-		ports, err := s.freePorts(5)
+		ports, err := s.freePorts(6)
 		if err != nil {
 			return nil, err
 		}
@@ -56,6 +58,10 @@ func (b *braid) configure(s *session, directories []string) (nodes []*process, e
 		for _, setting := range append([]string{fmt.Sprint("node.id=", i+1), "listeners=PLAINTEXT://" + address(0), "admin.listener=" + address(1),
 			"controller.listener=" + address(2), "raft.listener=" + address(3), "inter.broker.listener=" + address(4)}, s.settings...) {
 			node.command = append(node.command, "--set", setting)
+		}
+		if b.topic == "" {
+			node.command = append(node.command, "--set", "stream.listener="+address(5))
+			b.streams, b.recordBytes = "http://"+address(5)+"/v1/stream/", s.recordBytes
 		}
 		nodes = append(nodes, node)
 	}
@@ -102,7 +108,7 @@ func (b *braid) send(entity string, value []byte, done func(error)) {
 
 func (b *braid) routes() []route {
 	if b.topic == "" {
-		return []route{b.route("read", "/%s/records?limit=1000")}
+		return []route{b.route("read", "/%s/records?limit=1000"), {"stream", b.readStream}}
 	}
 	filter := b.route("read", "/"+b.topic+"/records?limit=1000&key=%s")
 	if b.settings["key.index"] != "true" {
@@ -134,31 +140,56 @@ func (b *braid) route(name, format string) route {
 	}}
 }
 
+// readStream reads a topic through the Durable Streams protocol.
+func (b *braid) readStream(ctx context.Context, entity string) (values []string, err error) {
+	for offset := "-1"; ; {
+		body, header, err := b.exchange(ctx, http.MethodGet, b.streams+strings.ReplaceAll(entity, ".", "/")+"?offset="+offset, nil)
+		if err != nil {
+			return nil, err
+		}
+		for value := range slices.Chunk(body, b.recordBytes) {
+			values = append(values, string(value))
+		}
+		if header.Get("Stream-Up-To-Date") == "true" {
+			return values, nil
+		}
+		offset = header.Get("Stream-Next-Offset")
+	}
+}
+
 // call uses the nodes in turn, as a load balancer would, so most requests to a cluster do not reach the leader directly.
 func (b *braid) call(ctx context.Context, method, path string, body []byte, result any) error {
 	b.requests++
-	request, err := http.NewRequestWithContext(ctx, method, b.apis[b.requests%len(b.apis)]+path, bytes.NewReader(body))
+	text, _, err := b.exchange(ctx, method, b.apis[b.requests%len(b.apis)]+path, body)
 	if err != nil {
 		return err
+	}
+	return json.Unmarshal(text, result)
+}
+
+func (b *braid) exchange(ctx context.Context, method, target string, body []byte) ([]byte, http.Header, error) {
+	request, err := http.NewRequestWithContext(ctx, method, target, bytes.NewReader(body))
+	if err != nil {
+		return nil, nil, err
 	}
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		err = fmt.Errorf("%s %s returned %s: %s", method, request.URL, response.Status, text)
 		if response.StatusCode == http.StatusBadRequest && len(b.apis) == 1 { // A starting cluster can still lack brokers.
-			return permanent{err}
+			return nil, nil, permanent{err}
 		}
-		return err
+		return nil, nil, err
 	}
-	return json.Unmarshal(text, result)
+	return text, response.Header, nil
 }

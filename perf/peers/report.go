@@ -18,10 +18,12 @@ func (r result) number(field string) float64 {
 	return value
 }
 
-// figure returns a field, or NaN if it is missing. NATS has only one route, which is compared with both of Braid's.
+var natsField = strings.NewReplacer("history", "read", "stream", "read").Replace
+
+// figure returns a field, or NaN if it is missing. NATS has only one route, which is compared with each of Braid's.
 func (r result) figure(field string) float64 {
-	if rest, found := strings.CutPrefix(field, "history"); found && strings.HasPrefix(fmt.Sprint(r["broker"]), "nats") {
-		field = "read" + rest
+	if strings.HasPrefix(fmt.Sprint(r["broker"]), "nats") {
+		field = natsField(field)
 	}
 	if step, found := strings.CutSuffix(field, "WorkMicros"); found {
 		return r.figure(step+"CpuMicros") - r.figure(step+"JitMicros")
@@ -52,6 +54,8 @@ var metrics = []metric{
 	{"History from `keys`, p99, ms", "historyP99Ms", 1},
 	{"History from `records`, p50, ms", "readP50Ms", 1},
 	{"History from `records`, p99, ms", "readP99Ms", 1},
+	{"History from `stream`, p50, ms", "streamP50Ms", 1},
+	{"History from `stream`, p99, ms", "streamP99Ms", 1},
 	{"Cold history, ms", "coldMs", 1},
 	{"↳ read from the disk, MB", "coldDiskBytes", 1e6},
 	{"↳ still cached before, MB", "cachedBytes", 1e6},
@@ -68,6 +72,7 @@ var goals = map[string]map[string]float64{
 		"readP50Ms": 1, "readP99Ms": 1, "memoryBytes": 0.5, "diskBytes": 1.1, "killedReadyMs": 1},
 	"overhead indexed": {"newCpuMicros": 1.5},
 	"overhead beside":  {"newCpuMicros": 1.05}, // no cost, apart from noise
+	"topics braid":     {"streamP50Ms": 1.5, "readP50Ms": 1.5},
 	"keys many":        {"historyP50Ms": 2, "readP50Ms": 2},
 }
 
@@ -143,7 +148,7 @@ func table(rounds, baseline []result, medians bool) string {
 		values, cell := m.values(rounds)
 		baseValues, baseCell := m.values(baseline)
 		bound, hasGoal := goal[m.field]
-		if len(values) == 0 && (len(baseValues) == 0 || !hasGoal && strings.HasPrefix(m.field, "history")) {
+		if len(values) == 0 && (len(baseValues) == 0 || !hasGoal && natsField(m.field) != m.field) {
 			continue
 		}
 		ratio := median(values) / median(baseValues)
