@@ -5,9 +5,9 @@ enum StreamApi {
     /** A topic per stream, through the Durable Streams protocol. */
     DURABLE("/v1/stream/s/%", "/v1/stream/s/%?offset=now&live=sse"),
     /** A topic per stream, through the REST API. */
-    RECORDS("/v1/topics/r.%/records", "/v1/topics/r.%/records"),
+    RECORDS("/v1/topics/r.%/records", "/v1/topics/r.%/records?from=latest"),
     /** A key per stream, in the topic that {@link #CREATE_KEYED_TOPIC} creates. */
-    KEYS("/v1/topics/keyed/keys/%", "/v1/topics/keyed/records?key=%");
+    KEYS("/v1/topics/keyed/keys/%", "/v1/topics/keyed/records?from=latest&key=%");
 
     private static final String JSON = "Content-Type: application/json\r\n";
     private static final String TEXT = "Content-Type: text/plain\r\n";
