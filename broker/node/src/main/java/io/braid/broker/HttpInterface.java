@@ -27,6 +27,7 @@ import io.braid.broker.http.api.TimeRoute;
 import io.braid.broker.http.cluster.BalancerRoutes;
 import io.braid.broker.http.cluster.ClusterRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
+import io.braid.broker.http.durable.StreamRoutes;
 import io.braid.broker.http.group.GroupRoutes;
 import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.queue.QueueRoutes;
@@ -98,6 +99,9 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
                 memoryBytes(config),
                 node.clients().messages());
         data.replaceAll(records::forApplications);
+        // Streams hold any content type, so they must not share an origin with the console.
+        int longPollMs = config.values().get(StreamKeys.LONG_POLL_TIMEOUT_MS);
+        data.addAll(new StreamRoutes(cluster, writing.store(), reader, longPollMs).routes());
         return new HttpInterface(admin, data, dispatcher, login);
     }
 

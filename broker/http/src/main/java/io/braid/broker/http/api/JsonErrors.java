@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Explains the parser's errors in terms of the request. The parser's messages name its own classes and options. Pure. */
-final class JsonErrors {
+public final class JsonErrors {
     private static final int MAX_PATH_LEVELS = 6;
     private static final int MAX_NAME_CHARS = 60;
 
@@ -46,8 +46,8 @@ final class JsonErrors {
         return Map.entry(Pattern.compile(pattern, Pattern.DOTALL), explanation);
     }
 
-    /** @param context the parser's position when it failed */
-    static HttpError of(JacksonException failure, JsonStreamContext context) {
+    /** Explains a failure at the position of the parser. */
+    public static HttpError of(JacksonException failure, JsonStreamContext context) {
         JsonLocation at = failure.getLocation();
         String path = path(context);
         return HttpError.invalid((failure instanceof StreamConstraintsException

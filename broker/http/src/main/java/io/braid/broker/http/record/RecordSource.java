@@ -89,7 +89,7 @@ public final class RecordSource {
     }
 
     /** Returns the offset up to which each partition has the records of its link's source, or 0 if its leader is too old. */
-    CompletableFuture<Map<Integer, Long>> copiedEnds(Collection<Integer> partitions) {
+    public CompletableFuture<Map<Integer, Long>> copiedEnds(Collection<Integer> partitions) {
         return listOffsets(
                 partitions,
                 partition -> CopiedEndQuery.addTo(partition.setTimestamp(LATEST)),

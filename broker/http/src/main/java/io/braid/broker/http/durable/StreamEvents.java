@@ -1,0 +1,176 @@
+package io.braid.broker.http.durable;
+
+import io.braid.broker.http.EventStream;
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Subscription;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a stream as server-sent events, one chunk at a time. Any failure ends the response, and the client receives the
+ * error when it reconnects. Owned by the request's event loop.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // every failure ends the response
+final class StreamEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamEvents.class);
+    private static final long HEARTBEAT_MS = 25_000;
+    private static final byte[] HEARTBEAT = ":\n\n".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] RETRY = "retry:1000\n".getBytes(StandardCharsets.UTF_8);
+    private static final int MAX_HELD_BYTES = 4 << 20;
+
+    /** The memory that a request reserves on admission covers smaller events. */
+    private static final int SMALL_BYTES = 2 << 10;
+
+    /** Readers of one page share its events if these values are equal. */
+    private record Encoding(StreamFormat format, long cursor, boolean closed) {}
+
+    private final Call call;
+    private final StreamSource source;
+    private final ReadRequest request;
+    private final NodeRuntime runtime;
+    private EventStream stream;
+    private Subscription subscription;
+    private long renewAtMs;
+    private boolean charged;
+    private boolean overdue;
+
+    /** The first chunk, or a later one that ends inside a character and waits for the rest. Otherwise null. */
+    private Chunk unsent;
+
+    private StreamEvents(Call call, StreamSource source, ReadRequest request, Chunk first) {
+        this.call = call;
+        this.source = source;
+        this.request = request;
+        this.runtime = call.client().runtime();
+        this.unsent = first;
+    }
+
+    static Response open(Call call, StreamSource source, ReadRequest request, Chunk first) {
+        Response response = Response.events(new StreamEvents(call, source, request, first)::start)
+                .with("cache-control", "no-cache, no-store");
+        return source.format() == StreamFormat.BINARY ? response.with("stream-sse-data-encoding", "base64") : response;
+    }
+
+    /** Replaces a temporary failure with an empty response, because {@code EventSource} gives up after an error status. */
+    static Response retryLater(Throwable failure) {
+        Throwable cause = Errors.maybeUnwrapException(failure);
+        if (cause instanceof ApiException
+                && HttpError.of(Errors.forException(cause)).isRetriable()) {
+            return Response.events(EventStream::end);
+        }
+        throw new CompletionException(cause);
+    }
+
+    private void start(EventStream opened) {
+        stream = opened;
+        renewAtMs = runtime.monotonicMs() + source.limitWaitMs(HEARTBEAT_MS);
+        then(stream.send(RETRY), sent -> {
+            if (!unsent.closed()) {
+                subscription = source.subscribe(unsent.next());
+                stream.onClose(subscription::close);
+            }
+            offer(unsent);
+        });
+    }
+
+    private void next() {
+        long nowMs = runtime.monotonicMs();
+        if (nowMs < renewAtMs) {
+            then(subscription.next(renewAtMs - nowMs), page -> page.ifPresentOrElse(this::onPage, this::next));
+        } else {
+            renewAtMs = nowMs + source.limitWaitMs(HEARTBEAT_MS);
+            then(source.renew(), renewed -> heartbeat());
+        }
+    }
+
+    /** Stops waiting for the rest of a character after a full interval, because the text may not be UTF-8. */
+    private void heartbeat() {
+        if (unsent != null && overdue) {
+            sendUnshared(unsent);
+        } else {
+            overdue = true;
+            send(HEARTBEAT, false);
+        }
+    }
+
+    private void onPage(Page page) {
+        Chunk chunk = source.chunk(page, true);
+        if (!page.oversized().isEmpty()) {
+            subscription.close(); // it would continue after the batch
+        }
+        if (unsent != null || isIncomplete(chunk)) {
+            offer(unsent == null ? chunk : chunk.after(unsent));
+        } else {
+            Encoding encoding = new Encoding(source.format(), request.nextCursor(runtime.wallMs()), chunk.closed());
+            send(page.encoded(encoding, shared -> chunk.events(encoding.format(), encoding.cursor())), chunk.closed());
+        }
+    }
+
+    private void offer(Chunk chunk) {
+        if (isIncomplete(chunk)) {
+            unsent = chunk;
+            overdue = false;
+            charge(0);
+            next();
+        } else {
+            sendUnshared(chunk);
+        }
+    }
+
+    private void sendUnshared(Chunk chunk) {
+        unsent = null;
+        send(chunk.events(source.format(), request.nextCursor(runtime.wallMs())), chunk.closed());
+    }
+
+    private boolean isIncomplete(Chunk chunk) {
+        return !chunk.closed()
+                && chunk.body().length < MAX_HELD_BYTES
+                && source.format().endsInsideCharacter(chunk.body());
+    }
+
+    private void send(byte[] events, boolean last) {
+        charge(events.length);
+        then(stream.send(events), sent -> {
+            charge(0);
+            if (last) {
+                stream.end();
+            } else {
+                next();
+            }
+        });
+    }
+
+    private void charge(int sendingBytes) {
+        int bytes = sendingBytes + (unsent == null ? 0 : unsent.body().length);
+        if (charged || bytes > SMALL_BYTES) {
+            call.memory().resize(bytes);
+            charged = bytes > 0;
+        }
+    }
+
+    private <T> void then(CompletableFuture<T> step, Consumer<T> action) {
+        step.thenAccept(action).exceptionally(failure -> {
+            Throwable cause = Errors.maybeUnwrapException(failure);
+            if (!(cause instanceof HttpError
+                    || cause instanceof ApiException
+                    || cause instanceof CancellationException
+                    || cause instanceof RejectedExecutionException)) {
+                LOG.error("event=follow_failed topic={}", StreamPath.topic(call.path("path")), cause);
+            }
+            stream.end();
+            return null;
+        });
+    }
+}

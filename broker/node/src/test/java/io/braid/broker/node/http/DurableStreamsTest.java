@@ -1,0 +1,204 @@
+package io.braid.broker.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestHttpClient.Reply;
+import io.braid.broker.node.TestNode;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests where the Durable Streams protocol meets Braid's features. tests/durable-streams.sh tests the protocol itself. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class DurableStreamsTest {
+    private static final String ROOT = "/v1/stream/";
+    private static final String NEXT = "stream-next-offset";
+
+    private TestNode node;
+    private TestHttpClient http;
+    private Admin admin;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        node = TestNode.start(data, "stream.listener", "127.0.0.1:0");
+        http = new TestHttpClient(node.streamAddress());
+        admin = node.admin();
+    }
+
+    @AfterAll
+    void stop() {
+        admin.close();
+        node.close();
+    }
+
+    @Test
+    void readersReceiveOnlyTheCommittedRecordsOfKafkaProducers() throws Exception {
+        String end = write("PUT", "mixed/1", "[1]");
+        var poll = http.client()
+                .sendAsync(
+                        http.request(ROOT + "mixed/1?live=long-poll&offset=" + end)
+                                .build(),
+                        BodyHandlers.ofString());
+        try (var producer = node.producer("transactional.id", "mixed")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("mixed.1", "2".getBytes(UTF_8))).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            for (byte[] value : Arrays.asList("3],[4".getBytes(UTF_8), new byte[] {-1}, null)) {
+                producer.send(new ProducerRecord<>("mixed.1", value)).get();
+            }
+            String afterOpenTransaction = write("POST", "mixed/1", "5");
+            assertThat(http.get(ROOT + "mixed/1").text()).isEqualTo("[1]");
+            Reply ahead = http.get(ROOT + "mixed/1?offset=" + afterOpenTransaction);
+            assertThat(ahead.text()).isEqualTo("[]");
+            assertThat(ahead.header(NEXT)).isEqualTo(afterOpenTransaction);
+            producer.commitTransaction();
+        }
+
+        assertThat(poll.get().body()).isEqualTo("[\"3],[4\",{\"base64\":\"/w==\"},null,5]");
+    }
+
+    @Test
+    void deletedDataIsReportedAndClosureOutlivesIt() throws Exception {
+        String first = write("PUT", "trimmed", "1");
+        String last = write("POST", "trimmed", "[2,3]");
+        assertThat(write("POST", "trimmed", "", "stream-closed", "true")).isEqualTo(last);
+        String tag = http.get(ROOT + "trimmed").header("etag");
+
+        deleteRecords("trimmed", 2);
+        assertThat(http.get(ROOT + "trimmed", "if-none-match", tag).text()).isEqualTo("[3]");
+        for (String live : List.of("false", "long-poll", "sse")) {
+            assertThat(http.get(ROOT + "trimmed?live=" + live + "&offset=" + first)
+                            .status())
+                    .isEqualTo(410);
+        }
+        deleteRecords("trimmed", -1);
+        for (String offset : List.of("-1", "now", last)) {
+            Reply reply = http.get(ROOT + "trimmed?offset=" + offset);
+            assertThat(List.of(reply.text(), reply.header("stream-closed"), reply.header(NEXT)))
+                    .containsExactly("[]", "true", last);
+            assertThat(http.get(ROOT + "trimmed?live=sse&offset=" + offset).text())
+                    .contains("\"streamClosed\":true");
+        }
+    }
+
+    @Test
+    void deletionEndsReadersAndInvalidatesOffsets() throws Exception {
+        String old = write("PUT", "reused", "1");
+        try (Stream<String> lines = follow("reused")) {
+            write("DELETE", "reused", "");
+            write("PUT", "reused", "[2,3]");
+            assertThat(lines.filter(line -> line.startsWith("data:["))).containsExactly("data:[1]");
+        }
+
+        assertThat(http.get(ROOT + "reused?offset=" + old).error()).isEqualTo("TOPIC_RECREATED");
+    }
+
+    @Test
+    void eventSourceResumesAfterItsLastEvent() throws Exception {
+        String first = write("PUT", "resumed", "1");
+        String last = write("POST", "resumed", "2", "stream-closed", "true");
+
+        assertThat(http.get(ROOT + "resumed?offset=-1&live=sse", "last-event-id", first)
+                        .text())
+                .contains("event: data\ndata:[2]\nid:" + last + "\n\n");
+    }
+
+    @Test
+    void eventsJoinCharactersThatSpanAppends() throws Exception {
+        write("PUT", "bytes", "", "content-type", "text/plain");
+        try (Stream<String> lines = follow("bytes")) {
+            for (byte one : "🙂".getBytes(UTF_8)) {
+                http.client()
+                        .send(
+                                http.request(ROOT + "bytes", "content-type", "text/plain")
+                                        .POST(BodyPublishers.ofByteArray(new byte[] {one}))
+                                        .build(),
+                                BodyHandlers.discarding());
+            }
+            assertThat(lines.filter(line -> line.matches("data:[^{]*")).findFirst())
+                    .contains("data:🙂");
+        }
+    }
+
+    @Test
+    void aLiveReaderKeepsItsStreamAlive() throws Exception {
+        write("PUT", "watched", "1", "stream-ttl", "2");
+        try (Stream<String> lines = follow("watched")) {
+            assertThat(lines.filter(":"::equals).limit(3).toList())
+                    .as("a heartbeat per second")
+                    .hasSize(3);
+            write("HEAD", "watched", "");
+        }
+    }
+
+    @Test
+    void storedPagesAreSandboxedAndPrivate() throws Exception {
+        write("PUT", "page.html", "<script>1</script>", "content-type", "text/html");
+        Reply page = http.get(ROOT + "page.html");
+
+        assertThat(page.text()).isEqualTo("<script>1</script>");
+        assertThat(page.header("content-security-policy")).startsWith("sandbox;");
+        assertThat(page.header("cache-control")).isEqualTo("private, no-cache");
+        assertThat(new TestHttpClient(node.adminAddress())
+                        .get(ROOT + "page.html")
+                        .status())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void rejectsWhatItCannotHonor() throws Exception {
+        String end = write("PUT", "a/b", "1");
+        admin.createTopics(List.of(new NewTopic("wide", 2, (short) 1))).all().get();
+
+        assertRejected(http.send("PUT", ROOT + "fork", "", "stream-forked-from", ROOT + "a/b"), 400, "forks");
+        assertRejected(http.get(ROOT + "fork"), 404, "topic fork");
+        assertRejected(http.send("PUT", ROOT + "__ds/subscriptions/1", "{}"), 400, "webhooks");
+        assertRejected(http.post(ROOT + "a/b", "2", "if-match", end), 400, "If-Match");
+        assertRejected(http.send("PUT", ROOT + "a_b", ""), 400, "collides");
+        assertRejected(http.get(ROOT + "wide"), 400, "several partitions");
+        assertRejected(http.get(ROOT + "a/b?offset=1" + end.substring(1)), 410, "beyond the end");
+    }
+
+    private static void assertRejected(Reply reply, int status, String cause) {
+        assertThat(reply.text()).contains(cause);
+        assertThat(reply.status()).isEqualTo(status);
+    }
+
+    private String write(String method, String path, String body, String... headers) throws Exception {
+        Reply reply = http.send(method, ROOT + path, body, headers);
+        assertThat(reply.status()).as(reply.text()).isBetween(200, 204);
+        return reply.header(NEXT);
+    }
+
+    private Stream<String> follow(String path) throws Exception {
+        return http.client()
+                .send(http.request(ROOT + path + "?offset=-1&live=sse").build(), BodyHandlers.ofLines())
+                .body();
+    }
+
+    private void deleteRecords(String topic, long before) throws Exception {
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(before)))
+                .all()
+                .get();
+    }
+}
