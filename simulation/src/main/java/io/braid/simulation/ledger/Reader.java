@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /** Checks that one consumer receives every record once and in order. */
@@ -13,10 +14,17 @@ public final class Reader {
     private final Ledger ledger;
     private final String name;
     private final boolean readCommitted;
+    private final Predicate<Write> selected;
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final BitSet received = new BitSet();
 
     public Reader(Ledger ledger, String name, boolean readCommitted) {
+        this(ledger, name, readCommitted, write -> true);
+    }
+
+    /** @param selected matches the records that the consumer has requested */
+    public Reader(Ledger ledger, String name, boolean readCommitted, Predicate<Write> selected) {
+        this.selected = selected;
         this.ledger = ledger;
         this.name = name;
         this.readCommitted = readCommitted;
@@ -38,7 +46,10 @@ public final class Reader {
                 .stored(partition)
                 .subMap(Math.min(position, offset), offset)
                 .values()) {
-            ledger.check(!skipped.isOwed(), "a reader skips no record", () -> name + " skipped " + skipped);
+            ledger.check(
+                    !selected.test(skipped) || !skipped.isOwed(),
+                    "a reader skips no record",
+                    () -> name + " skipped " + skipped);
         }
         Write.Decision decision = write.decision.get();
         ledger.check(
@@ -59,7 +70,8 @@ public final class Reader {
     /** Describes the first records of these topics that the consumer must still receive. */
     public List<String> missing(Collection<TopicHistory> topics) {
         return ledger.writes().stream()
-                .filter(write -> !hasReceived(write) && topics.contains(write.topic) && write.isOwed())
+                .filter(write ->
+                        !hasReceived(write) && topics.contains(write.topic) && selected.test(write) && write.isOwed())
                 .limit(2)
                 .map(write -> name + " to receive " + write)
                 .toList();

@@ -4,6 +4,7 @@ import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.keys.KeyWorkload;
+import io.braid.simulation.live.LiveWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
@@ -31,6 +32,7 @@ public final class Bugs {
         all.addAll(ConditionWorkload.BUGS);
         all.addAll(KeyWorkload.BUGS);
         all.addAll(SchemaWorkload.BUGS);
+        all.addAll(LiveWorkload.BUGS);
         return all;
     }
 

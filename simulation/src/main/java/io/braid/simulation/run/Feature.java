@@ -12,6 +12,7 @@ import io.braid.simulation.coordinators.TransactionWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.keys.KeyWorkload;
+import io.braid.simulation.live.LiveWorkload;
 import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
@@ -232,6 +233,13 @@ public enum Feature {
     APPLICATIONS(cluster -> new ApplicationWorkload(cluster, true)),
     /** The application of the same seed uses kafka-clients, as far as its guarantees go. That validates the checks. */
     KAFKA_APPLICATIONS(cluster -> new ApplicationWorkload(cluster, false)),
+    /**
+     * Readers of topics and keys use each node's shared reader, stall, and resume on other nodes; named producers use
+     * its shared writer, and retry on other nodes.
+     *
+     * <p>Checks: no reader has a gap or a duplicate; only a log start moves a reader; a retry is stored once.
+     */
+    LIVE_STREAMS(LiveWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

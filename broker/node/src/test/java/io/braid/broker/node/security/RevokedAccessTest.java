@@ -61,6 +61,8 @@ class RevokedAccessTest {
         Path users = Files.writeString(data.resolve("users"), "admin=SCRAM-SHA-256=[password=old]\n");
         node = TestNode.start(
                 data.resolve("node"),
+                "stream.listener",
+                "127.0.0.1:0",
                 "listeners",
                 "SASL_PLAINTEXT://127.0.0.1:0",
                 "sasl.initial.users.file",
@@ -108,6 +110,40 @@ class RevokedAccessTest {
                         List.of(acl("denied", AclOperation.READ).toFilter()))
                 .all()
                 .get());
+    }
+
+    @Test
+    void aStreamContinuesWhenItsAclNarrowsToItsHostAndEndsWhileIdle() throws Exception {
+        setPassword("local", ScramMechanism.SCRAM_SHA_256, "old");
+        AclBinding anywhere = acl("local", AclOperation.READ);
+        AclBinding here = new AclBinding(
+                anywhere.pattern(),
+                new AccessControlEntry("User:local", "127.0.0.1", AclOperation.READ, AclPermissionType.ALLOW));
+        admin.createAcls(List.of(anywhere, here)).all().get();
+        String records = "/v1/topics/local/records";
+        write(records, "first");
+        try (Stream<String> stream = http.client()
+                .send(
+                        new TestHttpClient(node.streamAddress())
+                                .request(records, AUTH, basic("local", "old"), "accept", "text/event-stream")
+                                .build(),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            Iterator<String> lines = stream.iterator();
+            assertThat(readUntil(lines, "first")).last().asString().contains("first");
+            admin.deleteAcls(List.of(anywhere.toFilter())).all().get();
+            for (String value : List.of("second", "third")) {
+                write(records, value);
+                assertThat(readUntil(lines, value))
+                        .filteredOn(line -> line.contains("value"))
+                        .singleElement()
+                        .asString()
+                        .contains(value);
+            }
+
+            admin.deleteAcls(List.of(here.toFilter())).all().get();
+            assertThat(readUntil(lines, "TOPIC_AUTHORIZATION_FAILED")).contains("event: end");
+        }
     }
 
     @Test
