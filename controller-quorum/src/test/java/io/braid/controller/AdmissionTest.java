@@ -22,7 +22,6 @@ class AdmissionTest {
         "max.message.bytes, 15728641, false",
         "message.max.bytes, ' 2147483647', false",
         "max.message.bytes, many, true",
-        "value.subject.name.strategy, RecordNameStrategy, false",
         "retention.ms, 15728641, true"
     })
     void configsUnreadableByOlderReleasesRequireNewerLevel(String key, String value, boolean always) {
@@ -41,9 +40,10 @@ class AdmissionTest {
     @CsvSource({
         "remote.storage.enable, ' TRUE', 13",
         "log.remote.storage.enable, true, 13",
+        "value.subject.name.strategy, RecordNameStrategy, 16",
         "remote.storage.enable, false, 8"
     })
-    void tieringRequiresItsLevelEvenIfARuleFollows(String key, String value, short level) {
+    void settingRequiresItsLevelEvenIfARuleFollows(String key, String value, short level) {
         Command alter = new Command.AlterConfigs(
                 List.of(
                         new ConfigChange(TOPIC, "t", false, List.of(ConfigChange.Operation.set(key, value))),
