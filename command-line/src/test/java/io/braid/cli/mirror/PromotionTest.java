@@ -196,6 +196,14 @@ class PromotionTest {
             assertThat(status.code()).isEqualTo(ExitCode.FAILED);
             assertThat(run(target, "health").out()).contains("braid mirror status live");
         });
+
+        succeed(target, "topics delete live.unread");
+        succeed(source, "topics create live.new");
+        write("live.new", 0);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        run(target, "mirror status live").out())
+                .containsPattern("live.new.*received records after the promotion")
+                .containsPattern("live.unread.*unless you have deleted the copy"));
         succeed(target, "mirror delete live");
     }
 

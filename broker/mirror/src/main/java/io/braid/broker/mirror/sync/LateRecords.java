@@ -14,7 +14,10 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -30,6 +33,8 @@ final class LateRecords {
     private static final int PAGE = 2_000;
     private static final long PAGE_PAUSE_MS = 1_000;
     private static final long SWEEP_PAUSE_MS = 5_000;
+    private static final String FIX =
+            "move their producer to this cluster, produce them again here, and then delete them at the source or delete the link";
     /** Keeps a partition without a leader from delaying the link's other rounds for long. */
     private static final int TIMEOUT_MS = 5_000;
 
@@ -46,6 +51,9 @@ final class LateRecords {
     private String lastTopic = "";
     /** The unchecked partitions of the topics that were described last. */
     private Iterator<SourcePartition> described = Collections.emptyIterator();
+
+    /** The time at which this driver first saw each promoted scope. */
+    private final Map<TopicScope, Long> watchedSinceMs = new HashMap<>();
 
     private record SourcePartition(TopicImage copy, TopicPartition name) {}
 
@@ -73,7 +81,12 @@ final class LateRecords {
     }
 
     /** Checks the next page, and returns the pause before the following one. A page that fails waits for the next sweep. */
-    long run(Admin source) {
+    long run(Admin source, Supplier<SourceCatalog> catalogs) {
+        local.in(local.image())
+                .promoted()
+                .scopes()
+                .forEach(scope ->
+                        watchedSinceMs.putIfAbsent(scope, local.runtime().wallMs()));
         try {
             if (!described.hasNext()) {
                 describe(nextTopics(), source);
@@ -86,11 +99,59 @@ final class LateRecords {
         if (described.hasNext() || !nextTopics().isEmpty()) {
             return PAGE_PAUSE_MS;
         }
-        notes = incomplete ? notes : ofSweep;
-        incomplete = false;
-        ofSweep = new SyncNotes();
-        lastTopic = "";
+        try (SourceCatalog catalog = catalogs.get()) {
+            MirrorLink link = local.in(local.image());
+            catalog.topics(name -> isWatched(link, name), true, page -> checkUncopied(link, page, source));
+            notes = incomplete ? notes : ofSweep;
+        } finally {
+            incomplete = false;
+            ofSweep = new SyncNotes();
+            lastTopic = "";
+        }
         return SWEEP_PAUSE_MS;
+    }
+
+    private static boolean isWatched(MirrorLink link, String topic) {
+        return link.matches(topic) && link.promoted().contains(topic) && !wasForced(link, TopicScope.topic(topic));
+    }
+
+    /** Checks the source's topics that have no copy here. They were created after the promotion, or their copy was deleted. */
+    private void checkUncopied(MirrorLink link, List<SourceTopic> topics, Admin source) {
+        ClusterImage image = local.image();
+        Iterator<TopicPartition> rest = topics.stream()
+                .filter(topic -> topic.exists() && topic.viewOf().isEmpty() && isWatched(link, topic.name()))
+                .filter(topic -> image.topic(topic.name())
+                        .filter(copy -> link.created(copy) && TopicDiscovery.isSourceOf(topic.id(), copy))
+                        .isEmpty())
+                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                        .mapToObj(index -> new TopicPartition(topic.name(), index)))
+                .iterator();
+        while (rest.hasNext()) {
+            List<TopicPartition> page = Pages.next(rest, PAGE);
+            Map<TopicPartition, Long> ends = offsets(source, page, name -> OffsetSpec.latest());
+            Map<TopicPartition, Long> starts = offsets(source, ends.keySet(), name -> OffsetSpec.earliest());
+            starts.entrySet().removeIf(start -> start.getValue() >= ends.get(start.getKey()));
+            // Only a recent record proves a loss, because a deleted copy may have had the older ones.
+            offsets(source, starts.keySet(), name -> OffsetSpec.forTimestamp(watchedSinceMs(name.topic())))
+                    .forEach((name, recent) -> {
+                        String message = recent >= 0
+                                ? "the source has received records after the promotion, and this cluster has no copy of the topic; "
+                                        + FIX
+                                : "has records at the source, but no copy here; unless you have deleted the copy, "
+                                        + FIX;
+                        SyncNote note = new SyncNote(SyncNote.Kind.TOPIC, name.topic(), message, "", recent >= 0);
+                        notes.add(note);
+                        ofSweep.add(note);
+                    });
+        }
+    }
+
+    private long watchedSinceMs(String topic) {
+        return watchedSinceMs.entrySet().stream()
+                .filter(scope -> scope.getKey().contains(topic))
+                .mapToLong(Map.Entry::getValue)
+                .min()
+                .orElseGet(local.runtime()::wallMs);
     }
 
     private List<TopicImage> nextTopics() {
@@ -130,13 +191,13 @@ final class LateRecords {
 
     private void check(List<SourcePartition> page, Admin source) {
         Map<TopicPartition, Long> copied = copiedEnds(page);
-        Map<TopicPartition, Long> ends = offsets(source, copied.keySet(), OffsetSpec.latest());
+        Map<TopicPartition, Long> ends = offsets(source, copied.keySet(), name -> OffsetSpec.latest());
         ends.entrySet().removeIf(end -> end.getValue() <= copied.get(end.getKey()));
-        offsets(source, ends.keySet(), OffsetSpec.earliest()).forEach((name, start) -> {
+        offsets(source, ends.keySet(), name -> OffsetSpec.earliest()).forEach((name, start) -> {
             if (start < ends.get(name)) {
                 String message = "the source has received offsets " + Math.max(start, copied.get(name)) + " to "
                         + (ends.get(name) - 1) + " of " + name
-                        + " after the promotion; move their producer to this cluster, produce them again here, and then delete them at the source or delete the link";
+                        + " after the promotion; " + FIX;
                 notes.addGap(SyncNote.Kind.TOPIC, name.topic(), message, "");
                 ofSweep.addGap(SyncNote.Kind.TOPIC, name.topic(), message, "");
             }
@@ -177,9 +238,10 @@ final class LateRecords {
     }
 
     /** Omits the partitions that the source cannot report now. */
-    private Map<TopicPartition, Long> offsets(Admin source, Collection<TopicPartition> names, OffsetSpec spec) {
+    private Map<TopicPartition, Long> offsets(
+            Admin source, Collection<TopicPartition> names, Function<TopicPartition, OffsetSpec> spec) {
         var result = source.listOffsets(
-                names.stream().collect(Collectors.toMap(name -> name, name -> spec)),
+                names.stream().collect(Collectors.toMap(name -> name, spec)),
                 new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         names.forEach(name -> SourceCalls.awaitUnless("list the offsets", result.partitionResult(name), error -> true)

@@ -145,7 +145,10 @@ final class SyncRounds implements AutoCloseable {
         }
         long pauseMs = MAX_PAUSE_MS;
         try {
-            pauseMs = late.run(connect().admin());
+            Admin admin = connect().admin();
+            MirrorLink link = local.in(local.image());
+            // A listing with the link's own catalog would consume the changes that its rounds need.
+            pauseMs = late.run(admin, () -> catalogs.open(link, logins.settingsOf(link.source()), admin));
         } catch (RuntimeException e) {
             LOG.debug("event=mirror_late_records_unchecked", e);
             if (isFinished()) {
