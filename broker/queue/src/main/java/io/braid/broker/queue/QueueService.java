@@ -291,7 +291,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                         throw Errors.NOT_LEADER_OR_FOLLOWER
                                 .exception(); // this broker's metadata may be behind the caller's
                     }
-                });
+                })
+                .thenCompose(done -> retentionChecks.afterReset(shardId, startOffsets.keySet()));
     }
 
     @Override

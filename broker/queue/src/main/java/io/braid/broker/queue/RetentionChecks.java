@@ -4,6 +4,7 @@ import io.braid.broker.queue.core.QueueCore;
 import io.braid.broker.queue.core.RetentionCheck;
 import io.braid.broker.queue.read.RetentionReader;
 import io.braid.broker.share.QueueId;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +69,18 @@ final class RetentionChecks {
     /** Makes a group's queues forget the dead letters whose records are deleted, so that a redrive does not count them. */
     CompletableFuture<Void> beforeRedrive(int shardId, String group, Set<Uuid> topics) {
         return check(shardId, core -> core.withDeadLetters(group, topics), true);
+    }
+
+    /** Shows the queues of views which records were already deleted at their reset, so that they count all later deletions. */
+    CompletableFuture<Void> afterReset(int shardId, Set<QueueId> ids) {
+        List<QueueId> ofViews = ids.stream()
+                .filter(id -> node.image()
+                        .get()
+                        .topic(id.topicId())
+                        .filter(TopicImage::isView)
+                        .isPresent())
+                .toList();
+        return ofViews.isEmpty() ? CompletableFuture.completedFuture(null) : check(shardId, core -> ofViews, false);
     }
 
     private CompletableFuture<Void> check(int shardId, Function<QueueCore, List<QueueId>> selection, boolean redrive) {

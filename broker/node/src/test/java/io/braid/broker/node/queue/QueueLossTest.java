@@ -90,6 +90,24 @@ class QueueLossTest {
     }
 
     @Test
+    void unreadJobsThatAnOperatorDeletesUnderAViewAreReported() throws Exception {
+        String topic = source("trimmed", true, "");
+        configure("trimmed", "'share.ordering': 'none'");
+        try (Admin admin = node.admin()) {
+            admin.alterShareGroupOffsets("trimmed", Map.of(new TopicPartition("trimmed", 0), 0L))
+                    .all()
+                    .get();
+            write(topic, 5, "{'value': 'v'}");
+
+            admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(3)))
+                    .all()
+                    .get();
+        }
+
+        awaitStatus("trimmed", "removed ");
+    }
+
+    @Test
     void expiryBehindTheOldestJobOfAViewIsReported() throws Exception {
         String kept = source("mixed", true, "");
         String small = source("mixed.small", false, "'retention.ms': -1, 'retention.bytes': 1, 'segment.ms': 100");
