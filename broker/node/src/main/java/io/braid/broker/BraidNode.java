@@ -315,7 +315,7 @@ public final class BraidNode implements AutoCloseable {
             OwnerOnly.restrict(MetadataStorage.controllerDirectory(config)); // files from a first start
         }
         if (broker != null) {
-            serveBroker(metas, evidence);
+            serveBroker(metas, evidence, metrics);
         }
         monitorDisks(List.copyOf(directories.keySet()), metadata, metrics);
         serving = true;
@@ -377,9 +377,12 @@ public final class BraidNode implements AutoCloseable {
                 evidence);
     }
 
-    private void serveBroker(List<MetaProperties> metas, RestartEvidence evidence)
+    private void serveBroker(List<MetaProperties> metas, RestartEvidence evidence, NodeMetrics metrics)
             throws NodeStartException, IOException, InterruptedException {
         broker.serve();
+        int id = config.node().nodeId();
+        metrics.unverifiedLogs()
+                .add(UnverifiedLogs.report(evidence, metadata().image(), id).size());
         for (MetaProperties meta : metas) {
             if (meta.clusterId().isPresent() && !meta.clusterId().get().equals(broker.clusterId())) {
                 throw new NodeStartException("the data in " + config.log().directories()
@@ -393,6 +396,7 @@ public final class BraidNode implements AutoCloseable {
             });
         }
         evidence.onRegistered();
+        var unused = UnverifiedLogs.onSaved(evidence, metadata().image(), id).map(broker.metadata()::submit);
         admin.useCatchUpCheck(new InitialCatchUp(
                 config.node().nodeId(), () -> metadata().image().shards())::pending);
         admin.open(broker.http());

@@ -13,6 +13,7 @@ import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 public final class NodeMetrics implements AutoCloseable {
 
     private final NodeRuntime runtime;
+    private final LongAdder unverifiedLogs = new LongAdder();
     /** The simpleclient registry, which Micrometer has deprecated in favor of the newer Prometheus client. */
     @SuppressWarnings("deprecation")
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -101,7 +103,12 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public StateMetrics state() {
-        return new StateMetrics(meters);
+        return new StateMetrics(meters, unverifiedLogs::sum);
+    }
+
+    /** Counts the shards whose only replica leads with a log that may be incomplete. */
+    public LongAdder unverifiedLogs() {
+        return unverifiedLogs;
     }
 
     public TopicFileMetrics topicFiles() {

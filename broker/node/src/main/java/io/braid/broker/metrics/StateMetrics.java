@@ -10,8 +10,10 @@ import java.util.function.Supplier;
 /** Metrics for the cache of the state on disk, and for the writes that its budget delays or rejects. */
 public final class StateMetrics {
     private final Meters meters;
+    private final LongSupplier unverifiedLogs;
 
-    StateMetrics(Meters meters) {
+    StateMetrics(Meters meters, LongSupplier unverifiedLogs) {
+        this.unverifiedLogs = unverifiedLogs;
         this.meters = meters;
     }
 
@@ -43,6 +45,7 @@ public final class StateMetrics {
 
     /** Registers the meter of elections without the last in-sync log. Call once. */
     public void bindRecovery(LongSupplier missingLogElections) {
-        meters.counter(Metric.MISSING_LOG_ELECTIONS, missingLogElections::getAsLong);
+        meters.counter(
+                Metric.MISSING_LOG_ELECTIONS, () -> missingLogElections.getAsLong() + unverifiedLogs.getAsLong());
     }
 }

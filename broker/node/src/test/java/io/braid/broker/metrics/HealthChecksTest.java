@@ -155,7 +155,7 @@ class HealthChecksTest {
             case "BraidOpenTransactionsNearLimit" -> use(Metric.OPEN_TRANSACTIONS, 81, Metric.OPEN_TRANSACTIONS_LIMIT);
             case "BraidShardsRecovering" -> meters.gauge(Metric.SHARDS_RECOVERING, () -> 1);
             case "BraidKeyIndexFails" -> meters.gauge(Metric.KEY_INDEX_FAILING, () -> 1);
-            case "BraidElectedWithoutLog" -> new StateMetrics(meters).bindRecovery(() -> 1);
+            case "BraidElectedWithoutLog" -> new StateMetrics(meters, () -> 0).bindRecovery(() -> 1);
             case "BraidCommitsUnderReplicated" -> new TransactionMetrics(meters).bindShortfall(() -> 1);
             case "BraidShardDefect" -> meters.counter(Metric.SHARD_DEFECTS, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);

@@ -147,7 +147,11 @@ public final class HealthIssues {
             warn(
                     MetadataVersion.FEATURE,
                     "the cluster uses version " + image.metadataVersion() + ", and this release supports version "
-                            + MetadataVersion.LATEST,
+                            + MetadataVersion.LATEST
+                            + (image.metadataVersion() < MetadataVersion.EXPIRY_MARKS
+                                    ? "; below version " + MetadataVersion.EXPIRY_MARKS
+                                            + ", brokers do not detect all skipped or lost records"
+                                    : ""),
                     "run braid features upgrade once all nodes run this release");
         }
     }

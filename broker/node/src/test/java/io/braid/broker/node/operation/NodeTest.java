@@ -264,6 +264,29 @@ class NodeTest {
     }
 
     @Test
+    void outdatedOrUnverifiedDiskOfAnOnlyReplicaIsReported() throws Exception {
+        Path meta = data.resolve("meta.properties");
+        try (TestNode node = TestNode.start(data)) {
+            create(node, "t", 1);
+            send(node, "t", 1, 0, 1);
+        }
+        byte[] outdated = Files.readAllBytes(meta);
+        try (TestNode node = TestNode.start(data)) {
+            assertThat(get(node, "/metrics").body()).contains("braid_shard_missing_log_elections_total 0");
+            create(node, "later", 1);
+        }
+
+        Files.write(meta, outdated);
+        try (TestNode node = TestNode.start(data)) {
+            assertThat(get(node, "/metrics").body()).containsPattern("missing_log_elections_total [1-9]");
+        }
+        Files.delete(data.resolve("clean"));
+        try (TestNode node = TestNode.start(data)) {
+            assertThat(get(node, "/v1/overview").body()).contains("BraidElectedWithoutLog");
+        }
+    }
+
+    @Test
     void interruptedStartLeavesACleanShutdownMarker() throws Exception {
         try (ServerSocket second = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ServerSocket third = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -1,0 +1,84 @@
+package io.braid.broker;
+
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.log.LogDirectory;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the logs that may have lost records while their broker was stopped, and that have no other replica to compare with.
+ *
+ * <p>An old copy of a cleanly closed directory looks intact, so the metadata stores the last broker epoch that the directories
+ * have saved. The registration cannot serve that purpose, because a start can fail before it saves its epoch. Stateless; blocks.
+ */
+final class UnverifiedLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(UnverifiedLogs.class);
+
+    /** A hidden config resource, whose name is the broker id. Its keys are directory ids, and its values broker epochs. */
+    private static final byte RESOURCE = 112;
+
+    private UnverifiedLogs() {}
+
+    /** Logs and returns the shards. Call before the directories save the new broker epoch. */
+    static List<Integer> report(RestartEvidence evidence, ClusterImage image, int brokerId) throws IOException {
+        List<Integer> all = new ArrayList<>();
+        for (int i = 0; i < evidence.directories().size(); i++) {
+            LogDirectory directory = evidence.directories().get(i);
+            long epoch = evidence.metas().get(i).brokerEpoch();
+            boolean outdated = epoch
+                    < Long.parseLong(image.config(RESOURCE, Integer.toString(brokerId))
+                            .getOrDefault(directory.directoryId().toString(), "-1"));
+            if (epoch < 0 || !(outdated || directory.witness().isUnverified())) {
+                continue;
+            }
+            // The directory may be older than the first append to a shard, so a shard without files is no exception.
+            Set<Integer> elsewhere = new HashSet<>();
+            for (LogDirectory other : evidence.directories()) {
+                if (!other.equals(directory)) {
+                    elsewhere.addAll(other.shardsOnDisk());
+                }
+            }
+            List<Integer> shards = new ArrayList<>();
+            for (ShardImage shard : image.shards()) {
+                if (shard.replicas().equals(List.of(brokerId)) && !elsewhere.contains(shard.id())) {
+                    shards.add(shard.id());
+                }
+            }
+            if (!shards.isEmpty()) {
+                LOG.warn(
+                        "event=sole_replica_unverified directory={} shards=\"{}\" reason=\"{}, so these shards may lack acknowledged records\"",
+                        directory.path(),
+                        shards,
+                        outdated
+                                ? "the directory is older than the broker's previous start"
+                                : "the directory has neither a clean shutdown nor a witness");
+            }
+            all.addAll(shards);
+        }
+        return all.stream().distinct().toList();
+    }
+
+    /** Returns the command that records the epoch that all directories have saved. */
+    static Optional<Command> onSaved(RestartEvidence evidence, ClusterImage image, int brokerId) {
+        List<ConfigChange.Operation> epochs = new ArrayList<>();
+        for (int i = 0; i < evidence.directories().size(); i++) {
+            epochs.add(ConfigChange.Operation.set(
+                    evidence.directories().get(i).directoryId().toString(),
+                    Long.toString(evidence.metas().get(i).brokerEpoch())));
+        }
+        return image.metadataVersion() < MetadataVersion.MISSING_LOGS
+                ? Optional.empty()
+                : Optional.of(new Command.AlterConfigs(
+                        List.of(new ConfigChange(RESOURCE, Integer.toString(brokerId), true, epochs)), false));
+    }
+}
