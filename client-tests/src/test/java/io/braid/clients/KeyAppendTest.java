@@ -28,6 +28,7 @@ import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code key.partitioner} and conditional appends by key on three nodes. */
 @Timeout(180)
@@ -171,9 +174,11 @@ class KeyAppendTest {
                         .get();
                 String next =
                         gated.sendIfVersionIs(created.version(), one).get().version();
-                long written = kafka.send(stock("orders", one.key())).get().offset();
+                var written = kafka.send(stock("orders", one.key())).get();
                 assertThat(conflict(gated.sendIfVersionIs(next, one)).currentVersion())
-                        .contains(KeyVersion.parse(next).withOffset(written).toString());
+                        .contains(KeyVersion.parse(next)
+                                .withRecord(written.offset(), written.timestamp())
+                                .toString());
             }
         }
     }
@@ -191,10 +196,26 @@ class KeyAppendTest {
         assertThat(appends.stream().map(append -> append.join().version())).doesNotHaveDuplicates();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTime", "LogAppendTime"})
+    void versionOfAnotherRecordAtTheSameOffsetConflicts(String type) throws Exception {
+        Map<String, String> configs = new HashMap<>(INDEXED);
+        configs.put("message.timestamp.type", type);
+        cluster.createTopic(type, 1, configs);
+        String version = producer.sendIfAbsent(record(type, "k")).get().version();
+        KeyVersion stored = KeyVersion.parse(version);
+        String lost =
+                stored.withRecord(stored.offset(), stored.timestampMs() - 1).toString();
+
+        assertThat(conflict(producer.sendIfVersionIs(lost, record(type, "k"))).currentVersion())
+                .contains(version);
+        producer.sendIfVersionIs(version, record(type, "k")).get();
+    }
+
     @Test
     void requestHasALimitedNumberOfConditions() throws Exception {
         cluster.createTopic("limited", 1, INDEXED);
-        KeyVersion absent = new KeyVersion(cluster.describe("limited").topicId(), 1, KeyVersion.NO_RECORD);
+        KeyVersion absent = KeyVersion.absent(cluster.describe("limited").topicId(), 1);
         var topic = new ProduceRequestData.TopicProduceData().setName("limited");
         for (int i = 0; i < 17; i++) {
             var batch = new ProduceRequestData.PartitionProduceData()
@@ -257,7 +278,7 @@ class KeyAppendTest {
         assertThat(conflict(producer.sendIfVersionIs(version, record("expired", "k")))
                         .currentVersion())
                 .contains(KeyVersion.parse(version)
-                        .withOffset(KeyVersion.NO_RECORD)
+                        .withRecord(KeyVersion.NO_RECORD, -1)
                         .toString());
         producer.sendIfAbsent(record("expired", "k")).get();
     }

@@ -218,7 +218,7 @@ final class KeyAppend {
     /** The home's leader can decide alone only if no other partition has ever had the key. */
     private void findAbsentVersion(TopicRoute route) {
         if (route.keyPlacement().isHomeComplete() && !mustRead) {
-            expected = new KeyVersion(route.id(), route.keyPlacement().fingerprint(), KeyVersion.NO_RECORD);
+            expected = KeyVersion.absent(route.id(), route.keyPlacement().fingerprint());
             send(route);
         } else {
             obstacle = "the read of the key has not completed";

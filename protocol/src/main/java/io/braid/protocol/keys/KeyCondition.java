@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Encodes the condition that a batch is appended only if its key is at a given {@link KeyVersion}. All records of the
- * batch have that key. The version is a tagged field of the partition in a Produce request: topic id, fingerprint and
- * offset, big-endian. The same field in the response has the key's new version, or its current one after a conflict.
+ * batch have that key. The version is a tagged field of the partition in a Produce request: topic id, fingerprint,
+ * offset and timestamp, big-endian. The same field in the response has the key's new version, or its current one after a conflict.
  *
  * <p>A broker that does not know the field appends unconditionally, so it may be sent only if {@code metadata.version}
  * is at least {@link #FIRST_LEVEL}, and only in versions with tagged fields (9 and later). Stateless.
@@ -27,7 +27,7 @@ public final class KeyCondition {
     /** The retriable error for a key whose last record is in an open transaction, or whose index is not ready. */
     public static final Errors UNDECIDED = Errors.OFFSET_NOT_AVAILABLE;
 
-    private static final int BYTES = 4 * Long.BYTES;
+    private static final int BYTES = 5 * Long.BYTES;
 
     private KeyCondition() {}
 
@@ -62,7 +62,8 @@ public final class KeyCondition {
                 .putLong(version.topicId().getMostSignificantBits())
                 .putLong(version.topicId().getLeastSignificantBits())
                 .putLong(version.fingerprint())
-                .putLong(version.offset());
+                .putLong(version.offset())
+                .putLong(version.timestampMs());
         return new RawTaggedField(TAG, field.array());
     }
 
@@ -75,7 +76,8 @@ public final class KeyCondition {
                             "the key condition has " + field.size() + " bytes instead of " + BYTES);
                 }
                 ByteBuffer in = ByteBuffer.wrap(field.data());
-                return Optional.of(new KeyVersion(new Uuid(in.getLong(), in.getLong()), in.getLong(), in.getLong()));
+                return Optional.of(
+                        new KeyVersion(new Uuid(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
             }
         }
         return Optional.empty();

@@ -8,8 +8,9 @@ import org.apache.kafka.common.Uuid;
  *
  * @param fingerprint the {@link KeyPlacement#fingerprint} under which the version was read
  * @param offset the offset of the key's last committed record in its home partition, or {@link #NO_RECORD}
+ * @param timestampMs that record's timestamp, or -1. It distinguishes the records of a log that has lost and reused the offset
  */
-public record KeyVersion(Uuid topicId, long fingerprint, long offset) {
+public record KeyVersion(Uuid topicId, long fingerprint, long offset, long timestampMs) {
     public static final long NO_RECORD = -1;
 
     private static final String NO_RECORD_TEXT = "none";
@@ -17,9 +18,15 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset) {
 
     public KeyVersion {
         Objects.requireNonNull(topicId);
+        timestampMs = offset == NO_RECORD ? -1 : timestampMs;
         if (fingerprint <= 0 || offset < NO_RECORD) {
             throw new IllegalArgumentException("invalid key version: fingerprint=" + fingerprint + " offset=" + offset);
         }
+    }
+
+    /** Returns the version of a key without a record. */
+    public static KeyVersion absent(Uuid topicId, long fingerprint) {
+        return new KeyVersion(topicId, fingerprint, NO_RECORD, -1);
     }
 
     /**
@@ -30,11 +37,15 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset) {
     public static KeyVersion parse(String text) {
         String[] parts = text.split("\\.", -1);
         try {
-            if (parts.length == 3) {
+            if (parts.length == 3 && parts[2].equals(NO_RECORD_TEXT)) {
+                return absent(Uuid.fromString(parts[0]), Long.parseLong(parts[1], RADIX));
+            }
+            if (parts.length == 4) {
                 return new KeyVersion(
                         Uuid.fromString(parts[0]),
                         Long.parseLong(parts[1], RADIX),
-                        parts[2].equals(NO_RECORD_TEXT) ? NO_RECORD : Long.parseLong(parts[2]));
+                        Long.parseLong(parts[2]),
+                        Long.parseLong(parts[3], RADIX));
             }
         } catch (IllegalArgumentException e) {
             throw invalid(text, e);
@@ -48,14 +59,14 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset) {
                 cause);
     }
 
-    public KeyVersion withOffset(long newOffset) {
-        return new KeyVersion(topicId, fingerprint, newOffset);
+    public KeyVersion withRecord(long newOffset, long newTimestampMs) {
+        return new KeyVersion(topicId, fingerprint, newOffset, newTimestampMs);
     }
 
     /** Returns a form that is safe in URLs and, within quotes, in entity tags. */
     @Override
     public String toString() {
         return topicId + "." + Long.toString(fingerprint, RADIX) + "."
-                + (offset == NO_RECORD ? NO_RECORD_TEXT : Long.toString(offset));
+                + (offset == NO_RECORD ? NO_RECORD_TEXT : offset + "." + Long.toString(timestampMs, RADIX));
     }
 }

@@ -101,16 +101,20 @@ final class PageBuilder {
 
     private void settleVersion(List<Result> results, Uuid topicId, KeyPlacement placement) {
         long lastOffset = Result.UNKNOWN;
+        long lastTimestampMs = -1;
         for (Result result : results) {
             if (result.lastOffset() == Result.UNDEFINED) {
                 versionSettled = true;
                 return;
             }
-            lastOffset = Math.max(lastOffset, result.lastOffset());
+            if (result.lastOffset() > lastOffset) {
+                lastOffset = result.lastOffset();
+                lastTimestampMs = result.lastTimestampMs();
+            }
         }
         if (lastOffset != Result.UNKNOWN) {
             versionSettled = true;
-            version = Optional.of(new KeyVersion(topicId, placement.fingerprint(), lastOffset));
+            version = Optional.of(new KeyVersion(topicId, placement.fingerprint(), lastOffset, lastTimestampMs));
         }
     }
 

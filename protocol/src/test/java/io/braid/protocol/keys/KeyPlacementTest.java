@@ -60,12 +60,12 @@ class KeyPlacementTest {
 
     @Test
     void versionHasAStableTextForm() {
-        KeyVersion version = new KeyVersion(new Uuid(1, 2), 71, 1234);
+        KeyVersion version = new KeyVersion(new Uuid(1, 2), 71, 1234, 36);
 
-        assertThat(version).hasToString("AAAAAAAAAAEAAAAAAAAAAg.1z.1234");
+        assertThat(version).hasToString("AAAAAAAAAAEAAAAAAAAAAg.1z.1234.10");
         assertThat(KeyVersion.parse(version.toString())).isEqualTo(version);
         assertThat(KeyVersion.parse("AAAAAAAAAAEAAAAAAAAAAg.1z.none"))
-                .isEqualTo(version.withOffset(KeyVersion.NO_RECORD));
+                .isEqualTo(version.withRecord(KeyVersion.NO_RECORD, 5));
     }
 
     @ParameterizedTest
@@ -74,9 +74,9 @@ class KeyPlacementTest {
                 "",
                 "7",
                 "x.1.1",
-                "AAAAAAAAAAEAAAAAAAAAAg.0.1",
-                "AAAAAAAAAAEAAAAAAAAAAg.1.-2",
-                "AAAAAAAAAAEAAAAAAAAAAg.1.1.1"
+                "AAAAAAAAAAEAAAAAAAAAAg.0.1.1",
+                "AAAAAAAAAAEAAAAAAAAAAg.1.-2.1",
+                "AAAAAAAAAAEAAAAAAAAAAg.1.1"
             })
     void malformedVersionIsRejected(String text) {
         assertThatThrownBy(() -> KeyVersion.parse(text)).hasMessageContaining("'" + text + "' is not a key version");

@@ -94,6 +94,7 @@ final class KeyMerge {
         boolean overtaken = false;
         boolean defined = home >= 0;
         long lastOffset = withoutHistory;
+        long lastTimestampMs = -1;
         for (PartitionHistory history : histories) {
             next.put(history.partition(), history.records().position());
             more |= !history.records().hasEnded();
@@ -101,6 +102,7 @@ final class KeyMerge {
             overtaken |= history.isOvertaken();
             if (history.partition() == home) {
                 lastOffset = history.lastOffset();
+                lastTimestampMs = history.lastTimestampMs();
             } else if (history.isPending()) {
                 defined = false;
             }
@@ -112,6 +114,7 @@ final class KeyMerge {
                 pending,
                 overtaken,
                 defined ? lastOffset : Result.UNDEFINED,
+                lastTimestampMs,
                 only == null ? -1 : only.snapshot().logStartOffset(),
                 only == null ? -1 : only.snapshot().lastStableOffset());
     }

@@ -114,7 +114,9 @@ public final class LastRecordSearch {
         if (undecided.find(RecordWalk.TO_THE_END)) {
             return unknown(KeyCondition.UNDECIDED, "the key has a record in an open transaction");
         }
-        return Found.at(committed.find(RecordWalk.TO_THE_END) ? committed.headOffset() : KeyVersion.NO_RECORD, end);
+        return committed.find(RecordWalk.TO_THE_END)
+                ? Found.at(committed.headOffset(), committed.headTimestampMs(), end)
+                : Found.at(KeyVersion.NO_RECORD, -1, end);
     }
 
     private Found unknown(Errors error, String reason) {

@@ -42,6 +42,8 @@ final class PartitionHistory {
     private RecordWalk records;
     private long newestSeen = Result.UNKNOWN;
 
+    private long newestTimestampMs = -1;
+
     PartitionHistory(BatchReads batches, PartitionRead partition, byte[] key, ReadKeysRequest request) {
         this.batches = batches;
         this.partition = partition;
@@ -131,7 +133,15 @@ final class PartitionHistory {
 
     /** Notes that the walk over the requested records has a head. */
     void onHead() {
-        newestSeen = Math.max(newestSeen, records.headOffset());
+        if (records.headOffset() > newestSeen) {
+            newestSeen = records.headOffset();
+            newestTimestampMs = records.headTimestampMs();
+        }
+    }
+
+    /** Returns the timestamp of the record that {@link #lastOffset} has found. */
+    long lastTimestampMs() {
+        return newestTimestampMs;
     }
 
     /** Returns the {@link Result#lastOffset} for a home partition. */
@@ -147,6 +157,7 @@ final class PartitionHistory {
                 search = walk(true, logStart, Math.min(start, end));
             }
             newestSeen = search.find(RecordWalk.TO_THE_END) ? search.headOffset() : KeyVersion.NO_RECORD;
+            newestTimestampMs = newestSeen < 0 ? -1 : search.headTimestampMs();
         }
         return newestSeen;
     }

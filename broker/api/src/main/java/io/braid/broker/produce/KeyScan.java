@@ -38,6 +38,7 @@ final class KeyScan {
 
     private int hashCount;
     private byte[] onlyKey;
+    private long lastTimestampMs;
     private String problem;
     private boolean misplaced;
 
@@ -67,6 +68,14 @@ final class KeyScan {
         } else if (hashes != null) {
             addHash(KeyPartitioner.murmur2(in, at, length));
         }
+    }
+
+    void onTimestamp(long timestampMs) {
+        lastTimestampMs = timestampMs;
+    }
+
+    long lastTimestampMs() {
+        return lastTimestampMs;
     }
 
     private void onLargeKey(int length, int maxBytes) {

@@ -301,7 +301,10 @@ final class PartitionProduce extends ResolvedPartition {
         append.withKeys(
                 placement, checked.keys() == null ? null : checked.keys().hashes());
         if (expectedVersion.isPresent()) {
-            append.onlyIf(new KeyCheck(checked.keys().onlyKey(), expectedVersion.get()));
+            append.onlyIf(new KeyCheck(
+                    checked.keys().onlyKey(),
+                    expectedVersion.get(),
+                    checked.keys().lastTimestampMs()));
         }
     }
 

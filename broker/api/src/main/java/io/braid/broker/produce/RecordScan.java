@@ -235,6 +235,9 @@ final class RecordScan {
     }
 
     private void addTimestamp(long timestamp) {
+        if (keys != null) {
+            keys.onTimestamp(timestamp);
+        }
         if (timestamp != NO_TIMESTAMP) {
             maxTimestamp = Math.max(maxTimestamp, timestamp);
             minTimestamp = Math.min(minTimestamp, timestamp);

@@ -132,7 +132,7 @@ class KeyScanTest {
             sent.unknownTaggedFields().add(new RawTaggedField(KeyCondition.TAG, new byte[3]));
         } else {
             Uuid id = flaw.equals("other topic") ? new Uuid(3, 4) : ID;
-            KeyCondition.add(sent, new KeyVersion(id, flaw.equals("newer placement") ? TWO.fingerprint() : 1, 5));
+            KeyCondition.add(sent, new KeyVersion(id, flaw.equals("newer placement") ? TWO.fingerprint() : 1, 5, 0));
         }
         var placements = Placements.of(new Placement(0, 0, 0, 1, 1));
         var topic = new TopicImage(ID, "t", flaw.equals("no homes") ? 2 : 1, false, placements, Configs.of(Map.of()));

@@ -125,6 +125,7 @@ final class SchemaWriter {
             version.writeUuid(values.topicId());
             version.writeLong(choices.number(1, Long.SIZE));
             version.writeLong(choices.number(-1, Long.SIZE));
+            version.writeLong(choices.number(-1, Long.SIZE));
             fields.put(KeyCondition.TAG, version.toByteArray());
         }
         out.writeVarint(fields.size());

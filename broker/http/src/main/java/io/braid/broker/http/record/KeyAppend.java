@@ -59,7 +59,7 @@ record KeyAppend(
         KeyPlacement placement = topic.keyPlacement();
         if (conditions.requiresAbsence()) {
             return !conditions.hasIfMatch() && placement.isHomeComplete()
-                    ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), KeyVersion.NO_RECORD))
+                    ? Optional.of(KeyVersion.absent(topic.id(), placement.fingerprint()))
                     : Optional.empty();
         }
         List<KeyVersion> required = conditions.requiredTags().orElse(List.of()).stream()

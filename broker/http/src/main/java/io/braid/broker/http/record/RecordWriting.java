@@ -285,10 +285,11 @@ final class RecordWriting {
             return Optional.of(tag.etag(last + 1));
         }
         KeyPlacement placement = topic.keyPlacement();
+        long lastMs = records.get(records.size() - 1).timestampMs;
         return expectedVersion
-                .map(version -> version.withOffset(last))
+                .map(version -> version.withRecord(last, lastMs))
                 .or(() -> placement.isHomeComplete()
-                        ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), last))
+                        ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), last, lastMs))
                         : Optional.empty())
                 .map(KeyAppend::etag);
     }

@@ -212,9 +212,10 @@ class ReadKeysTest {
                     .get();
         }
 
-        Optional<KeyVersion> version = absent.page().version().map(none -> none.withOffset(2));
         KeyPage first = read(gateway, query).page();
         KeyPage last = read(gateway, query.from(first.next())).page();
+        long lastMs = last.records().get(last.records().size() - 1).timestampMs();
+        Optional<KeyVersion> version = absent.page().version().map(none -> none.withRecord(2, lastMs));
         assertThat(first.version()).isEmpty();
         assertThat(last.version()).isEqualTo(version);
         assertThat(last.lastStableOffset()).isEqualTo(3);

@@ -18,25 +18,28 @@ public final class KeyCheck {
      * @param highWatermark the end of the records that the lookup covered
      * @param error NONE, or why the version is unknown
      */
-    public record Found(long offset, long highWatermark, Errors error, String message) {
-        public static Found at(long offset, long highWatermark) {
-            return new Found(offset, highWatermark, Errors.NONE, null);
+    public record Found(long offset, long timestampMs, long highWatermark, Errors error, String message) {
+        public static Found at(long offset, long timestampMs, long highWatermark) {
+            return new Found(offset, timestampMs, highWatermark, Errors.NONE, null);
         }
 
         public static Found failed(Errors error, String message) {
-            return new Found(KeyVersion.NO_RECORD, -1, error, message);
+            return new Found(KeyVersion.NO_RECORD, -1, -1, error, message);
         }
     }
 
     private final byte[] key;
     private final KeyVersion expected;
+    private final long lastTimestampMs;
     /** Null until the shard starts the first lookup, and after the append has its result. */
     private KeyWatches.Watch watch;
 
     private Found found;
     private boolean outdated;
 
-    public KeyCheck(byte[] key, KeyVersion expected) {
+    /** @param lastTimestampMs the producer's timestamp of the batch's last record */
+    public KeyCheck(byte[] key, KeyVersion expected, long lastTimestampMs) {
+        this.lastTimestampMs = lastTimestampMs;
         this.key = key;
         this.expected = expected;
     }
@@ -73,7 +76,7 @@ public final class KeyCheck {
      * written constantly does not delay one.
      */
     boolean checkOutdated(long logEndOffset) {
-        boolean met = found.error() == Errors.NONE && found.offset() == expected.offset();
+        boolean met = found.error() == Errors.NONE && current().equals(expected);
         outdated = watch.isLost() || (met && mayHaveRecordFrom(found.highWatermark(), logEndOffset));
         return outdated;
     }
@@ -87,27 +90,37 @@ public final class KeyCheck {
     boolean admit(PartitionAppend append) {
         if (found.error() != Errors.NONE) {
             append.fail(found.error(), found.message());
-        } else if (found.offset() != expected.offset()) {
+        } else if (!current().equals(expected)) {
             append.failProvisionally(
                     KeyCondition.CONFLICT,
-                    "the key " + KeyText.quote(key) + " is at version " + expected.withOffset(found.offset())
-                            + ", not at " + expected);
+                    "the key " + KeyText.quote(key) + " is at version " + current() + ", not at " + expected);
         }
         return append.error() == Errors.NONE;
     }
 
-    /** Returns whether the client expects a later record than this leader has, which a newer leader could explain. */
+    /** Returns whether the client expects a record that this leader lacks, which a newer leader could explain. */
     boolean isBehindClient() {
-        return found.offset() < expected.offset();
+        return found.offset() <= expected.offset() && !current().equals(expected);
     }
 
     /** Returns the key's version after a successful append or a conflict. */
     public Optional<KeyVersion> versionAfter(PartitionAppend append) {
         if (append.error() == KeyCondition.CONFLICT) {
-            return Optional.of(expected.withOffset(found.offset()));
+            return Optional.of(current());
         }
-        return append.error() == Errors.NONE && append.baseOffset() >= 0
-                ? Optional.of(expected.withOffset(append.endOffsetFrom(append.baseOffset()) - 1))
-                : Optional.empty();
+        if (append.error() != Errors.NONE || append.baseOffset() < 0) {
+            return Optional.empty();
+        }
+        long last = append.endOffsetFrom(append.baseOffset()) - 1;
+        // A retry has a later log append time than its original, which the lookup has found.
+        return Optional.of(
+                found != null && found.offset() == last
+                        ? current()
+                        : expected.withRecord(
+                                last, append.logAppendTimeMs() < 0 ? lastTimestampMs : append.logAppendTimeMs()));
+    }
+
+    private KeyVersion current() {
+        return expected.withRecord(found.offset(), found.timestampMs());
     }
 }

@@ -38,8 +38,8 @@ class KeyWatchesTest {
     }
 
     private static PartitionAppend conditional(PartitionAppend append, int key, long expected) {
-        var version = new KeyVersion(TestBatches.TOPIC, 1, expected);
-        return append.withKeys(1, new int[] {key}).onlyIf(new KeyCheck(new byte[] {(byte) key}, version));
+        var version = new KeyVersion(TestBatches.TOPIC, 1, expected, 0);
+        return append.withKeys(1, new int[] {key}).onlyIf(new KeyCheck(new byte[] {(byte) key}, version, 0));
     }
 
     private static PartitionAppend conditional(int key, long expected) {
@@ -49,7 +49,7 @@ class KeyWatchesTest {
     /** Watches the key, and reports the result of a lookup in the committed log. */
     private PartitionAppend lookUp(PartitionAppend append, long found) {
         assertThat(leader.watchKey(append, row())).as("needs no commit").isTrue();
-        append.keyCheck().onFound(KeyCheck.Found.at(found, leader.highWatermark(row())));
+        append.keyCheck().onFound(KeyCheck.Found.at(found, 0, leader.highWatermark(row())));
         return append;
     }
 
