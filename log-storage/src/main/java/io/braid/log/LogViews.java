@@ -90,7 +90,8 @@ final class LogViews {
                 partitions.nextOffset(row),
                 partitions.copiedEnd(row),
                 partitions.sizeBytes(row),
-                aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
+                aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0),
+                partitions.stream(row));
     }
 
     /** Returns a snapshot of the tables. Later appends must copy the chunks of rows that they change. */

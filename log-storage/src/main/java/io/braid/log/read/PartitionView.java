@@ -16,6 +16,7 @@ import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.state.WouldBlockException;
 import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
@@ -66,6 +67,7 @@ public final class PartitionView implements ReadableRecords {
     private final long sizeBytes;
     private final long firstAbortMarker;
     private final long oldestInMemory;
+    private final StreamState stream;
 
     /**
      * Creates a view.
@@ -82,7 +84,9 @@ public final class PartitionView implements ReadableRecords {
             long nextOffset,
             long copiedEnd,
             long sizeBytes,
-            long firstAbortMarker) {
+            long firstAbortMarker,
+            StreamState stream) {
+        this.stream = stream;
         this.set = set;
         this.segments = segments;
         this.index = index;
@@ -117,7 +121,8 @@ public final class PartitionView implements ReadableRecords {
     private PartitionView refreshed() {
         SegmentList now = set.list();
         PartitionIndex moved = index.over(now, now.lastSorted());
-        return new PartitionView(set, now, moved, logStartOffset, nextOffset, copiedEnd, sizeBytes, firstAbortMarker);
+        return new PartitionView(
+                set, now, moved, logStartOffset, nextOffset, copiedEnd, sizeBytes, firstAbortMarker, stream);
     }
 
     /**
@@ -448,7 +453,10 @@ public final class PartitionView implements ReadableRecords {
     }
 
     private boolean hasRecords(BatchLocation at, AbortedRanges aborted) throws IOException {
-        if (at.sizeBytes() == BatchHeader.SIZE || (at.sizeBytes() != MARKER_BYTES && aborted.isEmpty())) {
+        boolean mayBeMarker = at.sizeBytes() == MARKER_BYTES
+                || at.baseOffset() == stream.closedAt()
+                || (at.baseOffset() == 0 && stream.isInitialized());
+        if (at.sizeBytes() == BatchHeader.SIZE || (!mayBeMarker && aborted.isEmpty())) {
             return at.sizeBytes() > BatchHeader.SIZE;
         }
         return withFile(at.segment(), (segment, file) -> {
@@ -464,6 +472,13 @@ public final class PartitionView implements ReadableRecords {
     /** Returns the offset after the last batch that a mirror link has copied, or 0. */
     public long copiedEnd() {
         return copiedEnd;
+    }
+
+    /** Returns the batch with which a mirror link starts at the log start offset; see {@link StreamState#forLink}. */
+    public Optional<ByteBuffer> streamCarrier(long startOffset) {
+        return stream.isNone() || startOffset <= 0
+                ? Optional.empty()
+                : Optional.of(stream.forLink(startOffset, nextOffset).carriedBelow(startOffset));
     }
 
     /** Returns the offset below which compaction has removed all aborted records. May block. */

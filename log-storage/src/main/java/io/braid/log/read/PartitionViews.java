@@ -30,6 +30,7 @@ public final class PartitionViews {
                 state.nextOffset(),
                 state.copy().endOffset(),
                 state.sizeBytes(),
-                aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0));
+                aborted.isEmpty() ? Long.MAX_VALUE : aborted.lastOffset(0),
+                state.stream());
     }
 }

@@ -27,6 +27,9 @@ public record StreamState(
     /** A further producer replaces the one that has been idle the longest. */
     public static final int MAX_PRODUCERS = 1000;
 
+    /** Keeps a response for many partitions small. */
+    private static final int MAX_LINKED_PRODUCERS = 32;
+
     private static final int INITIALIZED = 1;
     private static final int CLOSED_BY_PRODUCER = 2;
 
@@ -122,11 +125,43 @@ public record StreamState(
         return batch;
     }
 
+    /**
+     * Returns the part of this state that is known to stem from deleted batches. A standby can be promoted before it has the
+     * remaining ones, and must not take their retries for duplicates.
+     */
+    public StreamState forLink(long logStartOffset, long endOffset) {
+        return logStartOffset == endOffset || (isClosed() && closedAt < logStartOffset)
+                ? new StreamState(
+                        flags,
+                        closedAt,
+                        expiresAtMs,
+                        0,
+                        streamSeq,
+                        producers.stream().limit(MAX_LINKED_PRODUCERS).toList())
+                : new StreamState(flags & INITIALIZED, -1, expiresAtMs, 0, NONE.streamSeq, List.of());
+    }
+
     /** Like {@link #carriedBy}, for a new batch directly below a log start offset. */
     public ByteBuffer carriedBelow(long logStartOffset) {
         ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
         BatchHeader.write(header, 0, BatchHeader.SIZE, logStartOffset - 1, 0, logStartOffset - 1, -1, -1, 0);
         return carriedBy(header);
+    }
+
+    /**
+     * Returns a carrier followed by a partition's first batches. The log start offset can be inside the first one, so this may lower the
+     * carrier's offset. A batch at offset 0 needs no carrier.
+     */
+    public static ByteBuffer join(ByteBuffer carrier, ByteBuffer batches) {
+        long next = batches.hasRemaining() ? BatchHeader.baseOffset(batches, batches.position()) : Long.MAX_VALUE;
+        if (next == 0) {
+            return batches;
+        }
+        BatchHeader.setBaseOffset(carrier, 0, Math.min(BatchHeader.baseOffset(carrier, 0), next - 1));
+        return ByteBuffer.allocate(carrier.remaining() + batches.remaining())
+                .put(carrier)
+                .put(batches.duplicate())
+                .flip();
     }
 
     /** Appends the varints flags, final offset + 1, expiry time + 1 and time of use, the counted producers, and the stream sequence. */

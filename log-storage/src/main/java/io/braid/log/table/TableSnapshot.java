@@ -4,6 +4,8 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The state of all of a shard's partitions at one moment: the cached rows, and the runs for the rest. Immutable and
@@ -56,6 +58,16 @@ public final class TableSnapshot {
         }
         try (StateReader reader = stored.runs().lookups()) {
             return stored.partition(reader, StateEntries.partitionKey(new StateKey(), idMsb, idLsb, partition));
+        }
+    }
+
+    /** Returns the stream state of a partition, which a copy cannot derive from the remaining batches. May block. */
+    public StreamState stream(Uuid topicId, int partition) {
+        try {
+            PartitionState state = find(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition);
+            return state == null ? StreamState.NONE : state.stream();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -12,6 +12,7 @@ import io.braid.log.store.StoreException;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.stream.StreamStateTag;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +49,7 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
-    private record OffsetQuery(long timestamp, Optional<ViewQuery> query, boolean copiedEnd) {}
+    private record OffsetQuery(long timestamp, Optional<ViewQuery> query, boolean copiedEnd, boolean streamState) {}
 
     private final PartitionLookup lookup;
 
@@ -109,7 +111,11 @@ public final class ListOffsetsHandler implements ApiHandler {
                         topic.name(),
                         p.partitionIndex(),
                         p.currentLeaderEpoch(),
-                        new OffsetQuery(p.timestamp(), ViewQuery.of(p), CopiedEndQuery.isIn(p)));
+                        new OffsetQuery(
+                                p.timestamp(),
+                                ViewQuery.of(p),
+                                CopiedEndQuery.isIn(p),
+                                StreamStateTag.in(p).isPresent()));
                 if (requested.put(new Key(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
@@ -171,6 +177,11 @@ public final class ListOffsetsHandler implements ApiHandler {
                     long end = a.snapshot.view().orElse(null) instanceof PartitionView view ? view.copiedEnd() : 0;
                     found = new OffsetAndTimestamp(Math.min(end, a.snapshot.highWatermark()), -1, found.leaderEpoch());
                     CopiedEndQuery.addTo(response);
+                } else if (a.request.timestamp() == EARLIEST
+                        && a.request.streamState()
+                        && a.snapshot.view().orElse(null) instanceof PartitionView view) {
+                    view.streamCarrier(found.offset())
+                            .ifPresent(batch -> StreamStateTag.add(response, Utils.toArray(batch)));
                 } else if (a.request.timestamp() == LATEST
                         && a.request.query().isPresent()
                         && a.snapshot.view().orElse(null) instanceof ViewedLog log) {

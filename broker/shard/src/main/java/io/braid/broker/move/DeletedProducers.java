@@ -1,6 +1,5 @@
 package io.braid.broker.move;
 
-import io.braid.broker.shard.MovedBatches;
 import io.braid.image.CopyKey;
 import io.braid.log.table.ProducerState;
 import io.braid.log.table.StreamState;
@@ -42,19 +41,17 @@ final class DeletedProducers {
         ByteBuffer headers = ByteBuffer.allocate(producers.size() * BatchHeader.SIZE);
         producers.forEach(producer -> writeHeader(headers, producer));
         headers.flip();
-        StreamState stream = MovedBatches.streamState(tables, key);
-        ByteBuffer carrier = ByteBuffer.allocate(0);
+        StreamState stream = tables.stream(key.topicId(), key.storedAs());
+        ByteBuffer rest = ByteBuffer.wrap(last ? batches : new byte[0]);
         if (!stream.isNone() && producers.isEmpty()) {
-            carrier = stream.carriedBelow(logStartOffset);
+            rest = StreamState.join(stream.carriedBelow(logStartOffset), rest);
         } else if (!stream.isNone()) {
             int lastHeader = headers.limit() - BatchHeader.SIZE;
-            carrier = stream.carriedBy(headers.slice(lastHeader, BatchHeader.SIZE));
+            rest = StreamState.join(stream.carriedBy(headers.slice(lastHeader, BatchHeader.SIZE)), rest);
             headers.limit(lastHeader);
         }
-        ByteBuffer all = ByteBuffer.allocate(headers.limit() + carrier.limit() + (last ? batches.length : 0))
-                .put(headers)
-                .put(carrier);
-        return new Page((last ? all.put(batches) : all).array(), last);
+        ByteBuffer all = ByteBuffer.allocate(headers.limit() + rest.limit());
+        return new Page(all.put(headers).put(rest).array(), last);
     }
 
     /** Returns the first producers whose last batch ends within a range, in offset order. */

@@ -86,15 +86,19 @@ public final class StreamExpiry implements Component {
 
     private void round(ClusterImage image) {
         Map<Integer, List<TopicImage>> byShard = new TreeMap<>();
-        image.topicsWithShape(shape -> expiresHere(image, shape)).forEach(topic -> {
-            int shardId = topic.shardOf(0);
-            List<TopicImage> topics = byShard.computeIfAbsent(shardId, id -> new ArrayList<>());
-            topics.add(topic);
-            if (topics.size() == BATCH_SIZE) {
-                sweep(image, shardId, byShard.remove(shardId));
-            }
-        });
-        byShard.forEach((shardId, topics) -> sweep(image, shardId, topics));
+        image.topicsWithShape(shape -> expiresHere(image, shape))
+                .takeWhile(topic -> !thread.isShutdown())
+                .forEach(topic -> {
+                    int shardId = topic.shardOf(0);
+                    List<TopicImage> topics = byShard.computeIfAbsent(shardId, id -> new ArrayList<>());
+                    topics.add(topic);
+                    if (topics.size() == BATCH_SIZE) {
+                        sweep(image, shardId, byShard.remove(shardId));
+                    }
+                });
+        if (!thread.isShutdown()) {
+            byShard.forEach((shardId, topics) -> sweep(image, shardId, topics));
+        }
     }
 
     /** Confirms each expiry with a query, after which no leader renews the stream. */
@@ -152,6 +156,6 @@ public final class StreamExpiry implements Component {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.shutdown();
     }
 }

@@ -12,10 +12,12 @@ import io.braid.image.Restore;
 import io.braid.image.Restores;
 import io.braid.image.TopicImage;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.log.table.StreamState;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -98,8 +100,12 @@ final class StagedReads implements AutoCloseable {
         PartitionSnapshot snapshot = partition.snapshot;
         if (partition.fromOffset == snapshot.logStartOffset() - 1) {
             TableSnapshot tables = RestoreNode.await(MovedBatches.tables(shards, partition.shardId()));
-            return Utils.toArray(
-                    MovedBatches.streamState(tables, partition.home).carriedBelow(snapshot.logStartOffset()));
+            long start = snapshot.logStartOffset();
+            byte[] first = start < snapshot.highWatermark()
+                    ? MovedBatches.readNow(snapshot.view().orElseThrow(), 0, start, snapshot.highWatermark(), maxBytes)
+                    : new byte[0];
+            return Utils.toArray(StreamState.join(
+                    MovedBatches.streamState(tables, partition.home).carriedBelow(start), ByteBuffer.wrap(first)));
         }
         snapshot.check(partition.fromOffset).maybeThrow();
         byte[] batches = snapshot.view().isEmpty()

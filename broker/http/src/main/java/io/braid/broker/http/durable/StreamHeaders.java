@@ -1,6 +1,7 @@
 package io.braid.broker.http.durable;
 
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.ProducerHeaders;
 import io.braid.protocol.stream.NamedProducer;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
@@ -73,14 +74,7 @@ record StreamHeaders(Function<String, Optional<String>> values) {
     }
 
     Optional<NamedProducer> producer() {
-        Optional<String> id = identifier("Producer-Id");
-        OptionalLong epoch = number("Producer-Epoch");
-        OptionalLong sequence = number("Producer-Seq");
-        if (id.isPresent() != epoch.isPresent() || id.isPresent() != sequence.isPresent()) {
-            throw HttpError.invalid(
-                    "a producer header is missing; send Producer-Id, Producer-Epoch and Producer-Seq together");
-        }
-        return id.map(name -> NamedProducer.of(name, epoch.getAsLong(), sequence.getAsLong()));
+        return ProducerHeaders.parse(this::identifier);
     }
 
     Optional<byte[]> streamSequence() {

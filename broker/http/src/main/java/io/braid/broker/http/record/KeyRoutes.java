@@ -101,7 +101,8 @@ record KeyRoutes(
                                     topic,
                                     keyOf(records.get(0)),
                                     call.preconditions(),
-                                    version -> RecordWriting.ofKey(call.client(), writer, topic, records, version))
+                                    version -> RecordWriting.ofKey(
+                                            RecordWriting.Origin.of(call, writer), topic, records, version))
                             .write(cluster.hasKeyIndex(topic));
                 });
     }

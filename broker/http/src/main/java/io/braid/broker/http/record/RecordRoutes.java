@@ -171,6 +171,7 @@ public final class RecordRoutes {
     private CompletableFuture<Response> write(Call call) {
         String name = call.path("topic");
         cluster.authorize(call, AclOperation.WRITE, name);
+        RecordWriting.Origin origin = RecordWriting.Origin.of(call, writer);
         CompletableFuture<List<NewRecord>> parsed = bodies.parse(
                 call,
                 (body, encoder) ->
@@ -186,15 +187,15 @@ public final class RecordRoutes {
                         "\"0\"");
             }
             return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
-                    .thenCompose(to -> write(call, to, records, topic.isEmpty()));
+                    .thenCompose(to -> write(call, origin, to, records, topic.isEmpty()));
         });
     }
 
-    private CompletableFuture<Response> write(Call call, TopicImage topic, List<NewRecord> records, boolean created) {
+    private CompletableFuture<Response> write(
+            Call call, RecordWriting.Origin origin, TopicImage topic, List<NewRecord> records, boolean created) {
         Preconditions conditions = call.preconditions();
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        Function<OptionalLong, RecordWriting> writing =
-                end -> RecordWriting.of(call.client(), writer, topic, tag, records, end);
+        Function<OptionalLong, RecordWriting> writing = end -> RecordWriting.of(origin, topic, tag, records, end);
         CompletableFuture<Long> copiedEnd = ConditionalWrite.namesSource(conditions, tag)
                 ? writing.apply(OptionalLong.of(0)).copiedEnd()
                 : CompletableFuture.completedFuture(-1L);

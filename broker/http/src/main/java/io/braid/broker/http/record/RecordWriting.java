@@ -3,9 +3,11 @@ package io.braid.broker.http.record;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.ProducerHeaders;
 import io.braid.broker.writer.Append;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
@@ -14,7 +16,9 @@ import io.braid.protocol.json.Json;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
+import io.braid.protocol.stream.StreamStatus;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,20 +45,28 @@ final class RecordWriting {
     /** Half of the default batch size limit. */
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
+    private final Origin origin;
     private final Client client;
-    private final SharedWriter writer;
     private final TopicImage topic;
     private final TopicTag tag; // null for an append to a key, whose ETag is the key's version
     private final OptionalLong expectedEnd;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
     private final List<Written> records = new ArrayList<>();
 
-    /** A record and its outcome: an offset or an error. */
+    /** The sender of a request, and the writer that serves it. */
+    record Origin(Client client, SharedWriter writer, Optional<NamedProducer> producer) {
+        static Origin of(Call call, SharedWriter writer) {
+            return new Origin(call.client(), writer, ProducerHeaders.parse(call.request()::header));
+        }
+    }
+
+    /** A record and its outcome: an offset, an error, or that an earlier request has stored it. */
     private static final class Written {
         final int partition;
         final NewRecord given;
         long offset = -1;
         long timestampMs;
+        boolean duplicate;
         Optional<HttpError> error = Optional.empty();
 
         Written(int partition, NewRecord given) {
@@ -64,10 +76,9 @@ final class RecordWriting {
         }
     }
 
-    private RecordWriting(
-            Client client, SharedWriter writer, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
-        this.client = client;
-        this.writer = writer;
+    private RecordWriting(Origin origin, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
+        this.origin = origin;
+        this.client = origin.client();
         this.topic = topic;
         this.tag = tag;
         this.expectedEnd = expectedEnd;
@@ -75,14 +86,12 @@ final class RecordWriting {
 
     /** Prepares a write. If {@code onlyAt} is present, the write succeeds only if the partition ends there. */
     static RecordWriting of(
-            Client client,
-            SharedWriter writer,
-            TopicImage topic,
-            TopicTag tag,
-            List<NewRecord> records,
-            OptionalLong onlyAt) {
-        RecordWriting writing = new RecordWriting(client, writer, topic, tag, onlyAt);
-        int withoutKey = client.runtime().fastRandom().nextInt(topic.partitionCount());
+            Origin origin, TopicImage topic, TopicTag tag, List<NewRecord> records, OptionalLong onlyAt) {
+        RecordWriting writing = new RecordWriting(origin, topic, tag, onlyAt);
+        // A retry must reach the same partition.
+        int withoutKey = origin.producer()
+                .map(producer -> Math.floorMod(producer.id(), topic.partitionCount()))
+                .orElseGet(() -> origin.client().runtime().fastRandom().nextInt(topic.partitionCount()));
         for (NewRecord record : records) {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
         }
@@ -94,13 +103,8 @@ final class RecordWriting {
     }
 
     /** Prepares a write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
-    static RecordWriting ofKey(
-            Client client,
-            SharedWriter writer,
-            TopicImage topic,
-            List<NewRecord> records,
-            Optional<KeyVersion> onlyAt) {
-        RecordWriting writing = of(client, writer, topic, null, records, OptionalLong.empty());
+    static RecordWriting ofKey(Origin origin, TopicImage topic, List<NewRecord> records, Optional<KeyVersion> onlyAt) {
+        RecordWriting writing = of(origin, topic, null, records, OptionalLong.empty());
         writing.expectedVersion = onlyAt;
         if (!writing.isOnePartition()) {
             throw HttpError.invalid("the records of a key name different partitions; omit partition");
@@ -155,7 +159,7 @@ final class RecordWriting {
         Map<Integer, List<Written>> byPartition = new TreeMap<>();
         while (end < records.size()) {
             Written next = records.get(end);
-            boolean atomic = expectedEnd.isPresent() || expectedVersion.isPresent();
+            boolean atomic = origin.producer().isPresent() || expectedEnd.isPresent() || expectedVersion.isPresent();
             if (end > first && !atomic && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
                 break;
             }
@@ -176,9 +180,12 @@ final class RecordWriting {
 
     private CompletableFuture<Void> append(List<Written> batch) {
         List<SimpleRecord> given = batch.stream().map(one -> one.given.record()).toList();
-        Append append =
-                new Append(topic, batch.get(0).partition, given, StreamChange.NONE, expectedEnd, expectedVersion);
-        return writer.append(client.sender(), append)
+        StreamChange change = origin.producer()
+                .map(producer -> StreamChange.of(producer, null, false).with(StreamChange.SPARSE))
+                .orElse(StreamChange.NONE);
+        Append append = new Append(topic, batch.get(0).partition, given, change, expectedEnd, expectedVersion);
+        return origin.writer()
+                .append(client.sender(), append)
                 .thenAccept(response -> settle(batch, response))
                 .exceptionally(failure -> {
                     if (!(Errors.maybeUnwrapException(failure) instanceof ApiException cause)) {
@@ -192,7 +199,36 @@ final class RecordWriting {
                 });
     }
 
+    private Optional<HttpError> errorOf(StreamStatus status) {
+        return Optional.ofNullable(
+                switch (status.outcome()) {
+                    case DUPLICATE -> null;
+                    case NOT_FOUND -> Cluster.missing(topic.name());
+                    case CLOSED ->
+                        new HttpError(
+                                HttpResponseStatus.CONFLICT,
+                                "STREAM_CLOSED",
+                                "stream " + topic.name() + " is closed; write to another topic");
+                    default ->
+                        new HttpError(
+                                HttpResponseStatus.CONFLICT,
+                                status.outcome().name(),
+                                "this producer has already written with Producer-Epoch " + status.producerEpoch()
+                                        + " and Producer-Seq " + status.producerSequence()
+                                        + "; send one request at a time, and raise the epoch after a restart");
+                });
+    }
+
     private void settle(List<Written> batch, PartitionProduceResponse response) {
+        Optional<StreamStatus> notStored = StreamStatus.in(response);
+        if (notStored.isPresent()) {
+            Optional<HttpError> reason = errorOf(notStored.get());
+            batch.forEach(one -> {
+                one.error = reason;
+                one.duplicate = reason.isEmpty();
+            });
+            return;
+        }
         Errors error = Errors.forCode(response.errorCode());
         String culprit = firstInvalid(batch, response);
         for (int i = 0; i < batch.size(); i++) {
@@ -257,7 +293,7 @@ final class RecordWriting {
     private Response toResponse() {
         Optional<HttpError> rejection =
                 records.stream().flatMap(one -> one.error.stream()).findFirst();
-        boolean nothingWritten = records.stream().allMatch(one -> one.offset < 0);
+        boolean nothingWritten = records.stream().allMatch(one -> one.offset < 0 && !one.duplicate);
         if (rejection.isPresent() && nothingWritten) {
             throw rejection.get();
         }
@@ -274,7 +310,8 @@ final class RecordWriting {
             out.writeEndArray();
             out.writeEndObject();
         });
-        Optional<String> etag = rejection.isEmpty() && isOnePartition() ? etag() : Optional.empty();
+        Optional<String> etag =
+                rejection.isEmpty() && isOnePartition() && !records.get(0).duplicate ? etag() : Optional.empty();
         return etag.map(value -> response.with("etag", value)).orElse(response);
     }
 
@@ -300,6 +337,8 @@ final class RecordWriting {
         if (one.offset >= 0) {
             out.writeNumberField("offset", one.offset);
             out.writeNumberField("timestamp", one.timestampMs);
+        } else if (one.duplicate) {
+            out.writeBooleanField("duplicate", true);
         } else if (one.error.isPresent()) {
             out.writeStringField("error", one.error.get().code());
         } else {

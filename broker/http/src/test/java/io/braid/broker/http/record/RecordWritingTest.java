@@ -95,8 +95,7 @@ class RecordWritingTest {
         next = List.of(outcomes).iterator();
         Client client = gateway.client(request -> null);
         return RecordWriting.of(
-                        client,
-                        writer,
+                        new RecordWriting.Origin(client, writer, Optional.empty()),
                         TOPIC,
                         TopicTag.of(TOPIC, ClusterImage.EMPTY),
                         Collections.nCopies(count, LARGE),
