@@ -165,6 +165,11 @@ final class Checkpoints {
         requestedLsn = lsn;
     }
 
+    /** Like {@link #request}, but keeps a request for a higher LSN. */
+    void requestAtLeast(long lsn) {
+        requestedLsn = Math.max(requestedLsn, lsn);
+    }
+
     boolean isRequested() {
         return requestedLsn > Math.max(0, oldestLsn)
                 && requestedLsn <= Math.min(log.committedLsn(), log.nextLsn())

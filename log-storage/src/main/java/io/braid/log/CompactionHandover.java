@@ -112,6 +112,13 @@ final class CompactionHandover {
         }
     }
 
+    /** Returns whether no scan is running, and installs the segments of earlier scans. */
+    boolean isSettled() {
+        boolean idle = scans.isIdle();
+        installSegments();
+        return idle;
+    }
+
     /** See {@link Compactor#stopLocalPasses}. */
     boolean stopLocalPasses() {
         if (!localStopped && scans.stopLocalPasses()) {

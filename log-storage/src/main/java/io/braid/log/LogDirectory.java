@@ -3,6 +3,7 @@ package io.braid.log;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
 import io.braid.log.config.RewriteConfig;
+import io.braid.log.copy.Installs;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.copy.SnapshotSwitch;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 
@@ -71,6 +73,7 @@ public final class LogDirectory implements AutoCloseable {
     private final Map<Integer, SharedLog> open = new ConcurrentHashMap<>();
     private final Set<Integer> recovered = ConcurrentHashMap.newKeySet();
     private final MergeBudget mergeBudget;
+    private final Installs installs;
 
     private volatile boolean unclean;
 
@@ -90,6 +93,7 @@ public final class LogDirectory implements AutoCloseable {
         this.directoryId = directoryId;
         this.cleanStart = cleanStart;
         this.witness = witness;
+        this.installs = new Installs(path.resolve("shards"));
         this.mergeBudget = new MergeBudget(state.config().rewrite());
     }
 
@@ -265,16 +269,29 @@ public final class LogDirectory implements AutoCloseable {
 
     SnapshotInstall install(int shardId, SnapshotManifest manifest, FileStep step) throws IOException {
         LogWitness.Slot slot = witness.slot(shardId);
-        return new SnapshotInstall(
-                state,
-                new SnapshotSwitch(path.resolve("shards"), shardId),
-                manifest,
-                () -> {
-                    checkNotOpen(shardId);
-                    slot.endLsn(0);
-                    expected(shardId).remove(ExpectedFiles.Kind.DELETED_RANGES);
-                },
-                step);
+        return installs.start(
+                shardId,
+                directories -> new SnapshotInstall(
+                        state,
+                        directories,
+                        manifest,
+                        () -> {
+                            checkNotOpen(shardId);
+                            slot.endLsn(0);
+                            expected(shardId).remove(ExpectedFiles.Kind.DELETED_RANGES);
+                        },
+                        step));
+    }
+
+    /** Deletes the files with records that belong to no log; see {@link Installs#discardAbandoned}. Any thread; blocks. */
+    public Map<Integer, Boolean> discardAbandoned(IntPredicate mayResume) throws IOException {
+        state.config().remote().discardOldScratch();
+        return installs.discardAbandoned(mayResume);
+    }
+
+    /** Returns the current rate limit of rewriting. Any thread. */
+    public long rewriteBytesPerSecond() {
+        return mergeBudget.bytesPerSecond();
     }
 
     /**

@@ -150,6 +150,16 @@ final class MaintenanceLanes {
         }
     }
 
+    /** Like {@link #exclusively}, but fails if the log is closed or being truncated. */
+    void unlessStopped(Merger.Task task) throws IOException {
+        exclusively(() -> {
+            if (stopped) {
+                throw new SegmentDeletedException("the log of shard " + shard + " was stopped");
+            }
+            task.run();
+        });
+    }
+
     /** Delivers the results of finished tasks on the shard thread. */
     void takeResults(BiConsumer<Segment, SegmentInfo> onSealed, Consumer<List<Segment>> onDeleted) {
         for (Sealed done = sealed.poll(); done != null; done = sealed.poll()) {

@@ -15,6 +15,7 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
+import io.braid.log.erase.LogErasure;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionKey;
@@ -89,6 +90,7 @@ public final class SharedLog implements AutoCloseable {
     private final long producerSeed;
     private final ArchiveAccess archiveAccess;
     private final KeyIndex keyIndex;
+    private final LogErasure erasure;
 
     private LogTables tables;
     private SegmentSet segments;
@@ -139,6 +141,8 @@ public final class SharedLog implements AutoCloseable {
         this.archiveAccess =
                 new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
         this.keyIndex = new KeyIndex(context, pins, flusher, flusher::flushedLsn);
+        this.erasure = new LogErasure(
+                context, mergeBudget, new ErasureAccess(archiveAccess, context, mergeBudget, this::archive));
         try {
             recover();
             keyIndex.recover(nextLsn(), lost.isPresent());
@@ -458,6 +462,10 @@ public final class SharedLog implements AutoCloseable {
         return archive;
     }
 
+    public LogErasure erasure() {
+        return erasure;
+    }
+
     /** Returns the log's retention checks, each of which follows the changes since the last. */
     public RetentionChecks retentionChecks() {
         return retention;
@@ -538,6 +546,7 @@ public final class SharedLog implements AutoCloseable {
         }
         witness.endLsn(lsn);
         retention.reset();
+        erasure.onTruncating(lsn);
         maintenance.stop();
         compaction.stop();
         maintenance.takeResults(this::onSealed, this::onDeleted);

@@ -107,6 +107,19 @@ final class ArchivedRecords {
         model.keySet().removeIf(key -> key.idMsb() == of.idMsb() && key.idLsb() == of.idLsb());
     }
 
+    /** Stops expecting a key's records below an offset, and returns the unique starts of their values. */
+    List<String> erase(PartitionKey partition, String key, long endOffset) {
+        Collection<Written> earlier = model.getOrDefault(partition, new TreeMap<>())
+                .headMap(endOffset)
+                .values();
+        List<Written> erased =
+                earlier.stream().filter(one -> one.key().equals(key)).toList();
+        earlier.removeAll(erased);
+        return erased.stream()
+                .map(one -> markOf(partition) + one.timestampMs() + "x")
+                .toList();
+    }
+
     /** Stops expecting a range of records, and returns their number. */
     int forget(MissingRange range) {
         Uuid topic = range.topicId();

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Records the events that a log reports. */
 final class Events implements LogListener {
+    int erasedSegments;
     final List<String> corruptions = new CopyOnWriteArrayList<>();
     final List<String> lostTails = new CopyOnWriteArrayList<>();
     final List<Long> deleted = new CopyOnWriteArrayList<>();
@@ -34,6 +35,11 @@ final class Events implements LogListener {
     @Override
     public void onSegmentDeleted(int shard, long firstLsn, long bytes) {
         deleted.add(firstLsn);
+    }
+
+    @Override
+    public void onErased(int shard, int segments) {
+        erasedSegments += segments;
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.braid.broker.delegation.ExpiredTokens;
 import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.empty.EmptyTopics;
+import io.braid.broker.erase.LocalErasures;
 import io.braid.broker.fetch.ViewReaders;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
@@ -41,6 +42,7 @@ import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.PeerHighWatermarks;
 import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.schema.registry.Registry;
+import io.braid.broker.shard.ErasableShards;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.broker.shard.ShardServices;
 import io.braid.broker.shard.StreamExpiry;
@@ -88,6 +90,13 @@ record BrokerComponents(
         KeyIndexer keys = list.add(
                 new KeyIndexer(node.shards(), metadata::image, node.topicSettings(), BatchDecompressor::readCopy));
         node.metrics().state().bindKeyIndexes(keys::totals);
+        list.add(new LocalErasures(
+                node.id(),
+                node.runtime(),
+                metadata::image,
+                new ErasableShards(node.id(), node.shards(), node.logs()),
+                node.config().remoteStorage()));
+
         list.add(Component.closing(peers::close));
 
         // Services that requests use, and that therefore outlive the listeners.

@@ -64,6 +64,11 @@ final class LogEvents implements LogListener {
     }
 
     @Override
+    public void onErased(int shard, int segments) {
+        metrics.onErased(shard, segments);
+    }
+
+    @Override
     public void onRewritten(int shard, int segments, long bytesBefore, long bytesAfter) {
         LOG.debug(
                 "event=segments_rewritten shard={} segments={} bytes_before={} bytes_after={}",

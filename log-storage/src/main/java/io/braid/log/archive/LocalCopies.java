@@ -49,6 +49,11 @@ final class LocalCopies extends ArchiveJob {
         due = true;
     }
 
+    /** Requests a check with the last policy, if there is one. */
+    void request() {
+        due = newest != null;
+    }
+
     @Override
     boolean isDue(long nowMs) {
         // Only a successful run clears a failure, even if the last object has been deleted since.
@@ -141,8 +146,15 @@ final class LocalCopies extends ArchiveJob {
         List<CatalogEntry> candidates = archive.catalog().inLogOrder().stream()
                 .filter(entry -> !state.reads(entry) && entry.info().endLsn() <= reachable)
                 .toList();
+        long erasedLsn = own.stream()
+                .filter(Segment::awaitsErasure)
+                .mapToLong(Segment::endLsn)
+                .max()
+                .orElse(0);
         int last = candidates.size() - 1;
-        while (last >= 0 && !shouldReplace(archive, candidates.get(last), partitions, nowMs)) {
+        while (last >= 0
+                && candidates.get(last).info().firstLsn() >= erasedLsn
+                && !shouldReplace(archive, candidates.get(last), partitions, nowMs)) {
             last--;
         }
         long frontier = state.frontierLsn();

@@ -7,16 +7,20 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.merge.RunTarget;
+import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.log.retention.RetentionPolicy;
+import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -216,6 +220,72 @@ public final class LogArchive {
         if (leadership != null) {
             leadership.uploads().cutNow();
         }
+    }
+
+    /**
+     * Requests the jobs that replace the segments which {@linkplain Segment#awaitsErasure await erasure}.
+     *
+     * @param ownEndLsn the end of the last such segment that is not an object, or 0
+     */
+    public void onMarked(long ownEndLsn) {
+        copies.request();
+        if (leadership != null) {
+            leadership.rewrites().request();
+            if (ownEndLsn > archivedLsn() && log.marks().cutsFrom(archivedLsn()).ceiling(ownEndLsn) == null) {
+                uploadNow();
+            }
+        }
+    }
+
+    /** Returns the segments of all objects in the applied catalog. */
+    public List<Segment> segments() {
+        return replica.catalog().entries().stream().map(replica.open()::segment).toList();
+    }
+
+    /** Returns whether no object is being written or published, and no replaced file is left on the disk. */
+    public boolean isSettled() {
+        return !working
+                && replica.isCurrent()
+                && !replica.hasRetired()
+                && (leadership == null
+                        || (!leadership.publisher().hasProposal()
+                                && leadership.run().result().isEmpty()));
+    }
+
+    public boolean leads() {
+        return leadership != null;
+    }
+
+    /** Returns an operation that lists the stored segments which the applied catalog does not name. Any thread may run it. */
+    public RemoteWaits.Operation<Set<ObjectName>> objectsOutsideCatalog() {
+        if (!isEnabled()) {
+            return Set::of;
+        }
+        Catalog catalog = replica.catalog();
+        return () -> {
+            Set<ObjectName> stored = new HashSet<>();
+            RemoteWaits.await(remote.request(
+                    () -> stored.addAll(new ShardListing(remote.store(), replica.keys()).segments.keySet())));
+            stored.removeAll(catalog.names());
+            return stored;
+        };
+    }
+
+    /** Returns the reason why a job is failing, if one is. */
+    public Optional<String> problem() {
+        return Optional.ofNullable(failure());
+    }
+
+    /** Returns the most likely reason why the store still has objects that the catalog does not name. */
+    public String sweepObstacle() {
+        if (leadership == null || !leadership.sweeps().allInSync()) {
+            return "the shard needs a leader, and all its replicas in the ISR";
+        } else if (damage().strandedObjects() > 0) {
+            return "stranded objects stay until you discard them; see braid storage";
+        }
+        return problem()
+                .orElse(
+                        "they stay for remote.storage.delete.grace.ms, and while a restore point or a recent start pins them");
     }
 
     /** Starts a check of the store and any repairs. With {@code contents}, a leader also downloads and verifies all objects. */

@@ -5,7 +5,6 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.Segment;
-import io.braid.log.segment.SegmentSlice;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
@@ -24,7 +23,7 @@ public record ObjectUsage(long liveBytes, long deadBytes) {
             PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
             long start = state == null
                     ? Long.MAX_VALUE
-                    : Math.max(state.logStartOffset(), supersededBelow(segment, key, compacted));
+                    : Math.max(state.logStartOffset(), compacted.supersededBelow(segment, key));
             bytes += entry.bytes();
             if (entry.lastOffset() < start) {
                 deadBytes += entry.bytes();
@@ -35,16 +34,5 @@ public record ObjectUsage(long liveBytes, long deadBytes) {
             }
         }
         return new ObjectUsage(bytes - deadBytes, deadBytes);
-    }
-
-    static long supersededBelow(Segment segment, PartitionKey key, CompactedCursor compacted) throws IOException {
-        if (!segment.isCompacted()) {
-            return compacted.endOffset(key.idMsb(), key.idLsb(), key.partition());
-        }
-        return compacted.slices(key).stream()
-                .filter(slice -> slice.segment() == segment)
-                .mapToLong(SegmentSlice::fromOffset)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
     }
 }

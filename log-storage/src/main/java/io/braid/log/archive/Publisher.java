@@ -51,6 +51,10 @@ final class Publisher extends ArchiveJob {
         return verified && proposed == null;
     }
 
+    boolean hasProposal() {
+        return proposed != null;
+    }
+
     /** Saves the next catalog, and returns the step that proposes it. Called by a task. */
     Runnable publish(long endLsn, List<CatalogEntry> removed, List<CatalogEntry> added) throws IOException {
         return publish(replica.catalog().next(replica.remote().newName(writer.leaderEpoch()), endLsn, removed, added));

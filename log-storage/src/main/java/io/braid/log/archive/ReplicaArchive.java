@@ -114,6 +114,10 @@ final class ReplicaArchive extends ArchiveJob {
         });
     }
 
+    boolean hasRetired() {
+        return !retired.isEmpty();
+    }
+
     @Override
     boolean isDue(long nowMs) {
         return !retired.isEmpty() && !log.isPinned();

@@ -117,6 +117,7 @@ final class Rewrites extends ArchiveJob {
             }
             ArchivePlanner readable = planner(damaged.keySet());
             List<CatalogEntry> inputs = readable.rewrite(nowMs)
+                    .or(this::awaitingErasure)
                     .map(List::of)
                     .orElseGet(() -> mayMerge ? merge(readable, view, replaceableLsn) : List.of());
             return inputs.isEmpty()
@@ -138,6 +139,13 @@ final class Rewrites extends ArchiveJob {
         long frontier = state.boundaryFrom(
                 inputs.get(inputs.size() - 1).info().endLsn(), view.segments().all());
         return frontier <= Math.max(state.frontierLsn(), replaceableLsn) ? inputs : List.of();
+    }
+
+    /** Returns the oldest object with erased data. The cleaner rewrites the compacted objects, all in one pass. */
+    private Optional<CatalogEntry> awaitingErasure() {
+        return replica.catalog().inLogOrder().stream()
+                .filter(entry -> replica.open().segment(entry).awaitsErasure() && !damaged.containsKey(entry.name()))
+                .findFirst();
     }
 
     private Runnable finish() throws StoreException {

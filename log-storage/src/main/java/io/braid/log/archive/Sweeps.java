@@ -43,6 +43,10 @@ final class Sweeps extends ArchiveJob {
         sweeper.onDiscarded();
     }
 
+    boolean allInSync() {
+        return leader.allInSync();
+    }
+
     int garbageObjects() {
         Set<ObjectName> needed = publisher.replica.catalog().names();
         return (int) Stream.concat(unlisted.stream(), sweeper.storedSegments().stream())

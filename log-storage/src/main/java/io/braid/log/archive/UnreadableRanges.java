@@ -56,7 +56,7 @@ final class UnreadableRanges {
             if (state == null) {
                 continue;
             }
-            long start = Math.max(state.logStartOffset(), ObjectUsage.supersededBelow(segment, key, compacted));
+            long start = Math.max(state.logStartOffset(), compacted.supersededBelow(segment, key));
             long previousOffset = entry.firstOffset() - 1;
             for (int i = 0; i < entry.batches() && hasRoom(); i++) {
                 BatchLocation batch = walk.batch(i);

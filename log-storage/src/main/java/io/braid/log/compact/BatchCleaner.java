@@ -1,9 +1,6 @@
 package io.braid.log.compact;
 
-import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
-import io.braid.protocol.records.BatchWriter;
-import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
@@ -11,9 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.LongPredicate;
-import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
@@ -130,7 +124,7 @@ final class BatchCleaner {
         int kept = survivors.indexes.cardinality();
         ByteBuffer left;
         if (kept == 0) {
-            left = keepHeader ? header(batch) : null;
+            left = keepHeader ? PartialBatches.header(batch) : null;
         } else {
             left = kept == count && (hasHorizon(batch) || !survivors.expire) ? batch : rewrite(batch, survivors);
         }
@@ -182,61 +176,15 @@ final class BatchCleaner {
         if (hasHorizon(batch)) {
             baseTimestamp = BatchHeader.baseTimestamp(batch, at);
         }
-        // A batch can grow: a delete horizon lengthens its timestamps, and the producer may have compressed it better.
-        int maxBytes = (int)
-                Math.min(EntryBatch.MAX_BATCH_BYTES, Math.max(Decompression.BUDGET_BYTES, 3L * batch.remaining()));
-        CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
-        try (RecordStream record = RecordStream.ofStored(batch, at, decompression);
-                BatchWriter out =
-                        new BatchWriter(batch.slice(at, BatchHeader.SIZE), codec, batch.remaining(), maxBytes)) {
-            for (int i = 0; i < survivors.indexes.length() && !out.isFull() && record.next(); i++) {
-                if (survivors.indexes.get(i)) {
-                    out.startRecord(record.timestamp() - baseTimestamp, record.offsetDelta(), record.remaining());
-                    record.transfer(record.remaining(), out);
-                }
-            }
-            ByteBuffer left = out.finish()
-                    .orElseThrow(() ->
-                            new DecompressionLimitException("the compacted batch would exceed " + maxBytes + " bytes"));
-            int flags = survivors.expire ? BatchHeader.DELETE_HORIZON_FLAG : 0;
-            BatchHeader.setRecords(
-                    left, 0, flags, baseTimestamp, survivors.maxTimestamp, survivors.indexes.cardinality());
-            return left;
-        } catch (IOException | RuntimeException e) {
-            throw unreadable(e);
-        } catch (OutOfMemoryError e) { // direct memory is exhausted; the next round repeats the pass
-            throw new IOException("not enough memory to compact a batch of " + batch.remaining() + " bytes", e);
-        }
+        int flags = survivors.expire ? BatchHeader.DELETE_HORIZON_FLAG : 0;
+        return PartialBatches.retain(
+                batch, survivors.indexes, flags, baseTimestamp, survivors.maxTimestamp, decompression);
     }
 
     /** Removes all records from a batch. Returns the empty batch if {@code keepHeader} is set. */
     public Optional<ByteBuffer> withoutRecords(ByteBuffer batch, boolean keepHeader) {
         recordsRead += BatchHeader.count(batch, batch.position());
-        return keepHeader ? Optional.of(header(batch)) : Optional.empty();
-    }
-
-    /** Returns the batch without records. */
-    static ByteBuffer header(ByteBuffer bytes) {
-        if (bytes.remaining() == BatchHeader.SIZE) {
-            return bytes;
-        }
-        RecordBatch batch =
-                MemoryRecords.readableRecords(bytes.slice()).batchIterator().next();
-        ByteBuffer output = ByteBuffer.allocate(BatchHeader.SIZE);
-        DefaultRecordBatch.writeEmptyHeader(
-                output,
-                batch.magic(),
-                batch.producerId(),
-                batch.producerEpoch(),
-                batch.baseSequence(),
-                batch.baseOffset(),
-                batch.lastOffset(),
-                batch.partitionLeaderEpoch(),
-                batch.timestampType(),
-                batch.maxTimestamp(),
-                batch.isTransactional(),
-                batch.isControlBatch());
-        return output.flip();
+        return keepHeader ? Optional.of(PartialBatches.header(batch)) : Optional.empty();
     }
 
     public long recordsRead() {

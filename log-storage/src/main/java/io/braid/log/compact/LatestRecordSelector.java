@@ -211,7 +211,7 @@ public final class LatestRecordSelector {
                 unmarked.add(BatchHeader.producerId(batch, at));
             }
             if (left.isEmpty() && keepsHeader(batch, at)) {
-                left = Optional.of(BatchCleaner.header(batch));
+                left = Optional.of(PartialBatches.header(batch));
             }
         }
         epoch = Math.max(epoch, BatchHeader.leaderEpoch(batch, at));

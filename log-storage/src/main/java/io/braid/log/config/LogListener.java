@@ -38,6 +38,9 @@ public interface LogListener {
     /** Called after segments totaling {@code bytesBefore} have been replaced by one of {@code bytesAfter}. */
     default void onRewritten(int shard, int segments, long bytesBefore, long bytesAfter) {}
 
+    /** Called after segments or objects with erased data have been replaced or deleted. */
+    default void onErased(int shard, int segments) {}
+
     /** Called after a scan of a log's sealed segments, with their total size and the size of their dead batches. */
     default void onSegmentsScanned(int shard, long bytes, long deadBytes) {}
 

@@ -37,6 +37,7 @@ public final class SnapshotInstall implements AutoCloseable {
     private FileChannel part;
     private long position;
     private boolean finished;
+    private volatile boolean closed;
 
     /**
      * Starts an install, reusing the files that an earlier one completed.
@@ -191,6 +192,12 @@ public final class SnapshotInstall implements AutoCloseable {
     /** Stops the install and keeps the complete files for the next one. */
     @Override
     public void close() throws IOException {
+        closed = true;
         abandonPart();
+    }
+
+    /** Any thread. */
+    public boolean isClosed() {
+        return closed;
     }
 }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Replaces a shard's directory with a sibling copy. The copy takes effect when its marker is fsynced; the remaining
@@ -77,6 +79,27 @@ public record SnapshotSwitch(Path shards, int shard) {
             DurableFiles.force(shards);
             delete(old(), step);
         }
+    }
+
+    /** Returns the shards that have a log or a copy. */
+    public static Set<Integer> withFiles(Path shards) throws IOException {
+        return DurableFiles.list(shards).stream()
+                .map(path -> path.getFileName().toString())
+                .filter(name -> name.matches("\\d{1,9}(\\" + COPY_SUFFIX + "|\\" + OLD_SUFFIX + ")?"))
+                .map(name -> Integer.valueOf(name.split("\\.", -1)[0]))
+                .collect(Collectors.toSet());
+    }
+
+    /** Deletes a copy that has not taken effect. No install may be running. */
+    public void discardCopy() throws IOException {
+        if (!Files.exists(copy().resolve(MARKER))) {
+            delete(copy(), FileStep.NONE);
+        }
+    }
+
+    /** Returns whether a directory other than the log exists. */
+    public boolean hasSiblings() {
+        return Files.exists(copy()) || Files.exists(old());
     }
 
     /** Completes the switches and deletions that a crash interrupted. */

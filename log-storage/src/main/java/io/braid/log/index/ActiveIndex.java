@@ -24,6 +24,7 @@ public final class ActiveIndex {
     private final RowChunks rows = new RowChunks(ActiveRow.BYTES);
     private final LsnMarker marker = new LsnMarker();
     private int size;
+    private long skippedBytes;
 
     /**
      * Creates an empty index.
@@ -110,6 +111,11 @@ public final class ActiveIndex {
                 BatchHeader.newestTimestamp(batch, at));
     }
 
+    /** Counts a replayed batch that gets no row, because its topic has been deleted. */
+    public void skip(int sizeBytes) {
+        skippedBytes += sizeBytes;
+    }
+
     private void linkToRow(int row, int previous, long maxTimestamp) {
         int jump = jump(previous);
         int rank = rows.getByte(previous, ActiveRow.RANK);
@@ -154,7 +160,7 @@ public final class ActiveIndex {
      * or a queue.
      */
     public ActiveIndexView view() {
-        return new ActiveIndexView(segment, rows.view(), size, marker.marks());
+        return new ActiveIndexView(segment, rows.view(), size, marker.marks(), skippedBytes);
     }
 
     /** Returns the exact heap size of this index's arrays. */

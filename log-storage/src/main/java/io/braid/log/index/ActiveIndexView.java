@@ -19,12 +19,23 @@ public final class ActiveIndexView {
     private final RowView rows;
     private final int size;
     private final LsnMarks marks;
+    private final long skippedBytes;
 
-    ActiveIndexView(int segment, RowView rows, int size, LsnMarks marks) {
+    ActiveIndexView(int segment, RowView rows, int size, LsnMarks marks, long skippedBytes) {
         this.segment = segment;
         this.rows = rows;
         this.size = size;
         this.marks = marks;
+        this.skippedBytes = skippedBytes;
+    }
+
+    /** Returns the size of the batches before a position, including those of deleted topics. */
+    long bytesBefore(long endPosition) {
+        long bytes = skippedBytes;
+        for (int row = 0; row < size; row++) {
+            bytes += position(row) < endPosition ? sizeBytes(row) : 0;
+        }
+        return bytes;
     }
 
     /** Returns the marks for finding entries by LSN. */

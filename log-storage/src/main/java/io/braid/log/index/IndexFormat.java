@@ -99,6 +99,9 @@ final class IndexFormat {
 
     static final int TAG_NEWEST_MS = 20;
 
+    /** See {@link SegmentIndex#omittedBytes}. Only in the packed index of an unsorted segment. */
+    static final int TAG_OMITTED_BYTES = 21;
+
     /** The key fields of directory and fence rows. */
     static final int KEY_ID_MSB = 0;
 

@@ -24,10 +24,14 @@ public final class PackedIndexWriter {
     private final Attributes attributes;
 
     PackedIndexWriter(SegmentInfo info, PagePacker packer, LsnMarks marks, boolean hasLsns) {
+        this(info, packer, marks, hasLsns, IndexFormat.tags(info));
+    }
+
+    private PackedIndexWriter(
+            SegmentInfo info, PagePacker packer, LsnMarks marks, boolean hasLsns, Map<Integer, Long> tags) {
         this.info = info;
         this.pages = packer.finish();
         this.marks = marks;
-        Map<Integer, Long> tags = IndexFormat.tags(info);
         tags.put(IndexFormat.TAG_PARTITIONS, (long) packer.partitions());
         tags.put(IndexFormat.TAG_BATCHES, (long) packer.batches());
         tags.put(IndexFormat.TAG_HAS_LSNS, hasLsns ? 1L : 0L);
@@ -43,6 +47,7 @@ public final class PackedIndexWriter {
         SegmentKeys keys = new SegmentKeys(partitions, index);
         SegmentLinks links = new SegmentLinks(older);
         PagePacker packer = new PagePacker(info.firstSegment());
+        long omittedBytes = index.bytesBefore(info.endPosition());
         int[] chain = new int[16];
         int[] earlier = new int[BLOCK];
         for (int i = 0; i < keys.size(); i++) {
@@ -58,6 +63,7 @@ public final class PackedIndexWriter {
             int previous = index.previousSegment(chain[count - 1]);
             while (count > 0) {
                 int row = chain[--count];
+                omittedBytes -= index.sizeBytes(row);
                 packer.add(
                         index.baseOffset(row),
                         (int) (index.lastOffset(row) - index.baseOffset(row)),
@@ -70,7 +76,9 @@ public final class PackedIndexWriter {
             PartitionKey key = keys.key(i);
             packer.endPartition(key, links.of(key, previous));
         }
-        return new PackedIndexWriter(info, packer, index.marks(), false).write(file);
+        Map<Integer, Long> tags = IndexFormat.tags(info);
+        tags.put(IndexFormat.TAG_OMITTED_BYTES, omittedBytes);
+        return new PackedIndexWriter(info, packer, index.marks(), false, tags).write(file);
     }
 
     long write(Path file) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
@@ -33,6 +34,7 @@ public final class SegmentIndex implements AutoCloseable {
     private final RowFile file;
     private final Directory directory;
     private final SegmentInfo info;
+    private final long omittedBytes;
     /** Empty if the file does not store it. */
     private final TimeRange storedTimes;
 
@@ -42,6 +44,7 @@ public final class SegmentIndex implements AutoCloseable {
         this.file = file;
         Attributes tags = Attributes.read(file);
         this.info = readInfo(file, tags);
+        this.omittedBytes = tags.get(IndexFormat.TAG_OMITTED_BYTES, info.rewrite() > 0 ? 0 : NONE);
         this.storedTimes = new TimeRange(
                 tags.get(IndexFormat.TAG_OLDEST_MS, TimeRange.EMPTY.oldestMs()),
                 tags.get(IndexFormat.TAG_NEWEST_MS, TimeRange.EMPTY.newestMs()));
@@ -113,6 +116,14 @@ public final class SegmentIndex implements AutoCloseable {
 
     public SegmentInfo info() {
         return info;
+    }
+
+    /**
+     * Returns the size of the batches that the segment has but the index omits, because their topics were deleted before it was
+     * sealed. Rebuilt indexes and those of releases up to 0.4.0 do not store it.
+     */
+    public OptionalLong omittedBytes() {
+        return omittedBytes < 0 ? OptionalLong.empty() : OptionalLong.of(omittedBytes);
     }
 
     /** Returns the number of partitions in the segment. */

@@ -145,7 +145,7 @@ final class AdjacentMerge implements MergeOutput {
             writer.begin(partition, previousSegment, state == null ? CopyState.NONE : state.copy());
             partition = null;
         }
-        writer.add(batch.lsn(), batch.bytes());
+        writer.add(batch.lsn(), batch.filtered());
     }
 
     long bytesRead() {

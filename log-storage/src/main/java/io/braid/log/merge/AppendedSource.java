@@ -5,6 +5,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.segment.BatchFilter;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
@@ -56,6 +57,11 @@ final class AppendedSource implements MergeSource {
     @Override
     public SegmentIndex index() throws IOException {
         return segment.index();
+    }
+
+    @Override
+    public BatchFilter erasure() {
+        return segment.filter();
     }
 
     @Override

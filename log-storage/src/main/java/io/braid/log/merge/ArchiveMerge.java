@@ -97,6 +97,7 @@ public final class ArchiveMerge implements MergeOutput {
         ControlFilter filter = new ControlFilter(partitions, false, atLogStart);
         int logTag = rewrites ? CatalogEntry.SHARED : view.logTag();
         sources.add(segment, logTag, filter, true).prepare(Long.MAX_VALUE);
+        droppedBytes += segment.index().omittedBytes().orElse(0);
     }
 
     private boolean overlapsArchive() {
@@ -146,8 +147,8 @@ public final class ArchiveMerge implements MergeOutput {
                     live.state().copy());
             partition = null;
         }
-        if (rewrites || batch.at().sizeBytes() < DeferredBatches.MIN_BYTES) {
-            writer.add(batch.lsn(), batch.bytes());
+        if (rewrites || batch.isFiltered() || batch.at().sizeBytes() < DeferredBatches.MIN_BYTES) {
+            writer.add(batch.lsn(), batch.filtered());
         } else {
             deferred.add(writer, batch);
         }

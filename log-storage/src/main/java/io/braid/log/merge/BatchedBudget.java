@@ -6,7 +6,7 @@ import java.io.IOException;
 /**
  * Passes many small charges on as one, because each charge reads a clock and takes a lock. Used by one thread.
  */
-final class BatchedBudget implements CompactionBudget {
+public final class BatchedBudget implements CompactionBudget {
     private static final int MAX_BYTES = 32 << 10;
     private static final int MAX_CHARGES = 256;
 
@@ -14,7 +14,7 @@ final class BatchedBudget implements CompactionBudget {
     private long bytes;
     private int charges;
 
-    BatchedBudget(CompactionBudget target) {
+    public BatchedBudget(CompactionBudget target) {
         this.target = target;
     }
 
@@ -28,7 +28,7 @@ final class BatchedBudget implements CompactionBudget {
     }
 
     /** Passes on the remaining charges. */
-    void settle() throws IOException {
+    public void settle() throws IOException {
         long owed = bytes;
         bytes = 0;
         target.spend(owed);

@@ -121,6 +121,11 @@ public final class Compactor {
         return !budget.isMerging(context.shard());
     }
 
+    /** Returns whether no scan is writing segments. */
+    public boolean isIdle() {
+        return !budget.isCompacting(context.shard());
+    }
+
     /** Prevents further passes that write to the log's own directory. Returns false while one is running. */
     public boolean stopLocalPasses() {
         return localInUse.compareAndSet(false, true);
@@ -174,7 +179,8 @@ public final class Compactor {
                 checkNotCanceled(canceled);
                 view.segments().compacted().verify();
                 List<CompactedSet.Member> old = view.segments().compacted().own().stream()
-                        .filter(member -> nowMs - member.segment().info().sealedMs() >= ageMs)
+                        .filter(member -> member.segment().awaitsErasure()
+                                || nowMs - member.segment().info().sealedMs() >= ageMs)
                         .toList();
                 CompactedRun run = new CompactedRun(
                         localTarget(view.logTag()), context.config().segmentBytesMax(), nowMs, bytes -> {
@@ -182,9 +188,13 @@ public final class Compactor {
                             allowed.spend(bytes);
                         });
                 run.onCompleted(member -> completed.add(new CompletedSegment(member, 0, List.of(), Set.of())));
-                if (!old.isEmpty()) {
-                    flusher.flush();
-                    RunCopy.write(view, old, run);
+                if (!old.isEmpty() && budget.enterCompaction(context.shard())) {
+                    try {
+                        flusher.flush();
+                        RunCopy.write(view, old, run);
+                    } finally {
+                        budget.leaveCompaction(context.shard());
+                    }
                 }
                 return new CompactionResult(
                         0,
@@ -251,7 +261,8 @@ public final class Compactor {
             PassSize work = candidates.survey();
             CopyErasures erasures = new CopyErasures(policy.originals(), erased, allowed);
             work.add(erasures.survey(source, view.activeOrdinal()));
-            List<List<CompactedSet.Member>> absorbed = usage.absorb(view, source, work, nowMs);
+            List<List<CompactedSet.Member>> absorbed = new ArrayList<>(usage.absorb(view, source, work, nowMs));
+            absorbed.addAll(awaitingErasure(view.segments().compacted()));
             CompactedRun run = new CompactedRun(target, context.config().segmentBytesMax(), nowMs, writes);
             try (CompactionPass pass = new CompactionPass(
                     source,
@@ -277,6 +288,13 @@ public final class Compactor {
                 reset();
             }
         }
+    }
+
+    private static List<List<CompactedSet.Member>> awaitingErasure(CompactedSet set) {
+        return CompactedSet.of(set.members().stream()
+                        .filter(member -> member.segment().awaitsErasure())
+                        .toList())
+                .byRun();
     }
 
     private OffsetMap map(CompactionLimits limits) {

@@ -26,6 +26,7 @@ final class DeadClocks {
     private Map<String, String> stored;
 
     private long nextWriteMs = Long.MIN_VALUE;
+    private boolean scanned;
 
     DeadClocks(Path directory, long maxDeadAgeMs) {
         this.file = directory.resolve("dead-since");
@@ -34,6 +35,10 @@ final class DeadClocks {
 
     /** Returns the initial usage of a segment that this process has not scanned. */
     SegmentUsage restore(Segment segment) throws IOException {
+        if (!scanned && stored().isEmpty()) {
+            // A copied or restored log has no clocks, and its bytes may have been dead since their segment was sealed.
+            return new SegmentUsage(-1, segment.info().sealedMs());
+        }
         return new SegmentUsage(timeMs(DEAD + name(segment)), timeMs(COUNTED + name(segment)));
     }
 
@@ -55,6 +60,7 @@ final class DeadClocks {
 
     /** Writes the clocks if they have changed. A full disk postpones that, because merges must continue. */
     void save(Map<Segment, SegmentUsage> usages, long nowMs) throws IOException {
+        scanned = true;
         if (nowMs < nextWriteMs) {
             return;
         }

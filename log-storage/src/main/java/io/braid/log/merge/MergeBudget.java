@@ -22,6 +22,9 @@ public final class MergeBudget {
     /** The part of the available bytes that compaction may use. */
     private final TokenBucket forCompaction;
 
+    /** Limits the reads that search for erased data. */
+    private final TokenBucket forSearch;
+
     /** The latest wall-clock time, and the sum of its forward steps, because it can be set back. */
     private long filledMs;
 
@@ -31,6 +34,7 @@ public final class MergeBudget {
         this.logsAtOnce = config.concurrentLogs();
         this.reads = new TokenBucket((double) config.bytesPerSecond(), BURST_SECONDS);
         this.forCompaction = new TokenBucket(reads.rate() / 2, BURST_SECONDS);
+        this.forSearch = new TokenBucket(reads.rate() / 2, BURST_SECONDS);
     }
 
     /** Changes the limits. Running merges continue. */
@@ -38,10 +42,11 @@ public final class MergeBudget {
         logsAtOnce = newLogsAtOnce;
         reads.rate((double) newBytesPerSecond);
         forCompaction.rate(reads.rate() / 2);
+        forSearch.rate(reads.rate() / 2);
     }
 
     /** Returns whether merging of adjacent segments is disabled. */
-    synchronized boolean isClosed() {
+    public synchronized boolean isClosed() {
         return logsAtOnce == 0;
     }
 
@@ -68,6 +73,14 @@ public final class MergeBudget {
         return !merging.contains(shard) && compacting.add(shard);
     }
 
+    synchronized boolean isCompacting(int shard) {
+        return compacting.contains(shard);
+    }
+
+    public synchronized long bytesPerSecond() {
+        return (long) reads.rate();
+    }
+
     synchronized void leaveCompaction(int shard) {
         compacting.remove(shard);
     }
@@ -87,6 +100,7 @@ public final class MergeBudget {
         elapsedNs += TimeUnit.MILLISECONDS.toNanos(Math.max(0, Math.min(nowMs - filledMs, 1000)));
         reads.at(elapsedNs);
         forCompaction.at(elapsedNs);
+        forSearch.at(elapsedNs);
         filledMs = nowMs;
     }
 
@@ -104,5 +118,12 @@ public final class MergeBudget {
         double paid = Math.min(forCompaction.available(), (double) read);
         forCompaction.charge(paid);
         reads.charge(paid);
+    }
+
+    /** Charges for the reads of a search, which shares the half of compaction. Returns the nanoseconds that it must pause. */
+    public synchronized long spendOnSearch(long read, long nowMs) {
+        spend(read, nowMs);
+        forSearch.charge((double) read);
+        return Math.min(forSearch.debtNs(), TimeUnit.SECONDS.toNanos(1));
     }
 }

@@ -22,13 +22,14 @@ final class MergeCandidateScan {
     private final long committedBelow;
     private final long checkpointLsn;
     private final Optional<ActiveIndexView> active;
+    private final boolean activeIsOld;
 
     /**
      * The result of a scan.
      *
      * @param inputs the adjacent segments to merge; empty if no merge is worthwhile
      * @param reason the reason for the merge
-     * @param activeIsDead whether more than half of the active segment is dead
+     * @param activeIsDead whether the active segment must be sealed because of its dead batches
      * @param waitsForCheckpoint the bytes that can be freed after the next checkpoint, or {@link Long#MAX_VALUE} if some have
      *     reached their maximum age
      * @param waitsForLsn the LSN that followers must reach before more segments may be merged, or
@@ -56,6 +57,7 @@ final class MergeCandidateScan {
      * @param checkpointLsn the LSN of the oldest checkpoint; recovery needs no earlier segment to restore the
      *     partitions' offsets
      * @param active the active segment's index
+     * @param activeIsOld whether any dead batch is a reason to seal the active segment
      */
     MergeCandidateScan(
             SegmentList segments,
@@ -64,7 +66,8 @@ final class MergeCandidateScan {
             long deaths,
             long committedBelow,
             long checkpointLsn,
-            Optional<ActiveIndexView> active) {
+            Optional<ActiveIndexView> active,
+            boolean activeIsOld) {
         this.segments = segments;
         this.tables = tables;
         this.lsn = lsn;
@@ -72,6 +75,7 @@ final class MergeCandidateScan {
         this.committedBelow = committedBelow;
         this.checkpointLsn = checkpointLsn;
         this.active = active;
+        this.activeIsOld = activeIsOld;
     }
 
     long lsn() {
@@ -124,6 +128,7 @@ final class MergeCandidateScan {
                 continue;
             }
             boolean expiresSoon = !diskFull
+                    && !segment.awaitsErasure()
                     && segment.deletedByMs() >= nowMs - EXPIRES_SOON_MS
                     && segment.deletedByMs() <= nowMs + EXPIRES_SOON_MS;
             incomplete |= expiresSoon;
@@ -133,7 +138,7 @@ final class MergeCandidateScan {
                     segment.endPosition(),
                     used.keptBytes(),
                     used.keptBatches(),
-                    used.deadSinceMs(),
+                    segment.awaitsErasure() ? MergePlanner.ERASE_NOW : used.deadSinceMs(),
                     segment.info().sealedMs(),
                     eligible && old && used.isScattered(segment)));
             looked.add(segment);
@@ -178,6 +183,6 @@ final class MergeCandidateScan {
                 }
             }
         });
-        return all - live[0] >= minBytes && all - live[0] > all / 2;
+        return activeIsOld ? all > live[0] : all - live[0] >= minBytes && all - live[0] > all / 2;
     }
 }

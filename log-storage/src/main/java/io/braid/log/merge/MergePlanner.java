@@ -14,6 +14,9 @@ import java.util.function.IntPredicate;
  * no files and no clock.
  */
 final class MergePlanner {
+    /** The {@link Candidate#deadSinceMs} of a segment that must be rewritten regardless of the age of its dead bytes. */
+    static final long ERASE_NOW = Long.MIN_VALUE;
+
     /** A segment is small if it is at most the maximum size divided by this value. */
     private static final int SMALL_SHARE = 4;
 
@@ -132,7 +135,8 @@ final class MergePlanner {
     }
 
     boolean isLongDead(Candidate one, long nowMs) {
-        return one.deadSinceMs() >= 0 && nowMs - one.deadSinceMs() >= limits.maxDeadAgeMs();
+        return one.deadSinceMs() == ERASE_NOW
+                || (one.deadSinceMs() >= 0 && nowMs - one.deadSinceMs() >= limits.maxDeadAgeMs());
     }
 
     private boolean isToBeSorted(Candidate one, long nowMs) {

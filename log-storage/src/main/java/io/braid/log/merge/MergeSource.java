@@ -3,6 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.segment.BatchFilter;
 import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +14,11 @@ interface MergeSource {
     SegmentInfo info();
 
     SegmentIndex index() throws IOException;
+
+    /** See {@link io.braid.log.segment.Segment#filter}. */
+    default BatchFilter erasure() {
+        return BatchFilter.NONE;
+    }
 
     /**
      * Continues the reads that are needed before the first batch can be copied.

@@ -44,6 +44,12 @@ public final class Merger {
     private static final long IDLE_INTERVAL_MS = 3600_000;
     private static final long FAILED_INTERVAL_MS = 60_000;
 
+    /** An idle log is scanned at least this often within the maximum age of dead bytes. */
+    private static final int SCANS_PER_MAX_AGE = 16;
+
+    /** Dead bytes age only once they are sealed, so an active segment with any is sealed after 1/n of that age. */
+    private static final int ACTIVE_AGE_SHARE = 8;
+
     /** A scan that waits longer than this for a commit lets other logs use its permit. */
     private static final long COMMIT_WAIT_MS = 1000;
 
@@ -166,6 +172,16 @@ public final class Merger {
         return !working && results.isEmpty() && job == null;
     }
 
+    /** Returns whether no merge has an unfinished output or an undeleted input. */
+    public boolean isSettled() {
+        return job == null && replaced.isEmpty();
+    }
+
+    /** Makes a scan due after the usual interval, although no data has died. */
+    public void requestScan() {
+        changed = true;
+    }
+
     /** Applies the results of finished tasks on the shard thread. */
     public void takeResults() {
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
@@ -220,7 +236,7 @@ public final class Merger {
             changed = false;
             waitsForLsn = Long.MAX_VALUE;
             reclaimSeen = reclaim.count();
-            idleScanMs = nowMs + IDLE_INTERVAL_MS;
+            idleScanMs = nowMs + Math.min(IDLE_INTERVAL_MS, config.maxDeadAgeMs() / SCANS_PER_MAX_AGE);
             pending = scan(checkpointLsn);
             pendingSinceMs = nowMs;
         }
@@ -257,7 +273,11 @@ public final class Merger {
                 reclaim.deaths(),
                 horizonLsn,
                 checkpointLsn,
-                log.active().map(segment -> segment.rows().view()));
+                log.active().map(segment -> segment.rows().view()),
+                log.active()
+                        .filter(segment ->
+                                polledMs - segment.firstAppendMs() >= config.maxDeadAgeMs() / ACTIVE_AGE_SHARE)
+                        .isPresent());
     }
 
     /** A background task on a log's files. */

@@ -201,7 +201,7 @@ final class PartitionSource implements BatchSource, AutoCloseable {
                     budget.spend(size);
                     ByteBuffer batch = readers.read(slice.segment(), row, baseOffset, position, size);
                     lsn = indexedLsn >= 0 ? indexedLsn : readers.lsnOfEntry();
-                    stopped = !visitor.visit(batch);
+                    stopped = !visitor.visit(slice.segment().filter().apply(key, batch));
                 }
             });
         }

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads directory entries and batches for a compaction scan. It keeps a position in each recently used segment, so
+ * Reads directory entries and batches for compaction and erasure. It keeps a position in each recently used segment, so
  * partitions that are visited in key order read every index page once. Small batches are copied from the files' memory
  * mappings, without a system call each. Used by one thread; blocks.
  */
-final class SegmentReaders implements AutoCloseable {
+public final class SegmentReaders implements AutoCloseable {
     /** The maximum number of segments with a position. Each one buffers three pages. */
     private static final int MAX_READERS = 256;
 
@@ -60,7 +60,7 @@ final class SegmentReaders implements AutoCloseable {
         }
     }
 
-    SegmentReaders(SegmentList segments, int logTag) {
+    public SegmentReaders(SegmentList segments, int logTag) {
         this.segments = segments;
         this.logTag = logTag;
     }
@@ -92,13 +92,13 @@ final class SegmentReaders implements AutoCloseable {
     }
 
     /** Visits the locations of all batches of a slice, including superseded ones. */
-    void forEachBatch(SegmentSlice slice, SegmentIndex.BatchVisitor visitor) throws IOException {
+    public void forEachBatch(SegmentSlice slice, SegmentIndex.BatchVisitor visitor) throws IOException {
         Reader reader = reader(slice.segment());
         reader.index.forEachBatch(reader.rows, slice.entry(), visitor);
     }
 
     /** Reads and verifies a batch. The buffer is valid until the next read. */
-    ByteBuffer read(Segment segment, int row, long baseOffset, long position, int size) throws IOException {
+    public ByteBuffer read(Segment segment, int row, long baseOffset, long position, int size) throws IOException {
         releaseInPlace();
         Reader reader = reader(segment);
         if (reader.mapping == null) {
@@ -164,7 +164,7 @@ final class SegmentReaders implements AutoCloseable {
     }
 
     /** Releases the files, so that deleting them frees their space. The batch read last remains valid. */
-    void releaseFiles() {
+    public void releaseFiles() {
         readers.forEach(SegmentReaders::release);
     }
 

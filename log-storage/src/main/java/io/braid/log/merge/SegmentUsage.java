@@ -3,6 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.segment.CompactedCursor;
@@ -125,17 +126,19 @@ final class SegmentUsage {
             long nowMs)
             throws IOException {
         SegmentIndex index = segment.index();
-        Totals sample = mustCount || index.partitions() <= EXACT_ENTRIES ? null : sample(index, partitions, compacted);
+        Totals sample =
+                mustCount || index.partitions() <= EXACT_ENTRIES ? null : sample(segment, partitions, compacted);
         boolean counts = sample == null || !isRepresentative(sample, segment);
         Totals totals = counts ? new Totals() : sample;
         if (counts) {
             index.forEach(entry -> {
-                totals.add(entry, liveShare(entry, partitions, compacted));
+                totals.add(entry, liveShare(segment, entry, partitions, compacted));
                 return true;
             });
         }
         long deadBefore = deadBytes;
         extrapolate(totals, counts ? 1 : (double) index.batches() / totals.batches, segment);
+        deadBytes += index.omittedBytes().orElse(0);
         if (deadBytes == 0) {
             deadSinceMs = counts ? -1 : deadSinceMs;
         } else if (deadSinceMs < 0) {
@@ -148,15 +151,16 @@ final class SegmentUsage {
         return counts ? index.partitions() : CLUSTER * CLUSTER;
     }
 
-    private static Totals sample(SegmentIndex index, TableReader partitions, CompactedCursor compacted)
+    private static Totals sample(Segment segment, TableReader partitions, CompactedCursor compacted)
             throws IOException {
+        SegmentIndex index = segment.index();
         Totals totals = new Totals();
         SegmentWalk walk = new SegmentWalk(index);
         int stride = index.partitions() / CLUSTER;
         for (int i = 0; i < CLUSTER * CLUSTER; i++) {
             DirectoryEntry entry =
                     walk.moveTo(i / CLUSTER * stride + stride / 2 + i % CLUSTER).orElseThrow();
-            totals.add(entry, liveShare(entry, partitions, compacted));
+            totals.add(entry, liveShare(segment, entry, partitions, compacted));
         }
         return totals;
     }
@@ -186,13 +190,15 @@ final class SegmentUsage {
      * Estimates the live fraction from offsets. Exact except in the segment that contains the log start offset or the
      * compacted end offset.
      */
-    private static double liveShare(DirectoryEntry entry, TableReader partitions, CompactedCursor compacted)
+    private static double liveShare(
+            Segment segment, DirectoryEntry entry, TableReader partitions, CompactedCursor compacted)
             throws IOException {
         PartitionState state = partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
         if (state == null || entry.lastOffset() < state.logStartOffset()) {
             return 0;
         }
-        long compactedEnd = compacted.endOffset(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+        long compactedEnd = compacted.supersededBelow(
+                segment, new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()));
         if (entry.lastOffset() < compactedEnd) {
             return 0;
         }

@@ -2,6 +2,7 @@ package io.braid.log.merge;
 
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.CorruptIndexException;
+import io.braid.log.segment.BatchFilter;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentList;
@@ -53,7 +54,9 @@ final class SegmentUsages {
         long countBeforeMs = nowMs - maxDeadAgeMs / COUNTS_PER_MAX_AGE;
         Map<Segment, SegmentUsage> current = new HashMap<>();
         List<Segment> outdated = new ArrayList<>();
-        for (Segment segment : segments.all()) {
+        List<Segment> local = new ArrayList<>(segments.all());
+        segments.compacted().own().forEach(member -> local.add(member.segment()));
+        for (Segment segment : local) {
             if (segment.isSealed() && !segment.isDropped()) {
                 SegmentUsage usage = bySegment.containsKey(segment) ? bySegment.get(segment) : clocks.restore(segment);
                 current.put(segment, usage);
@@ -87,6 +90,19 @@ final class SegmentUsages {
             return false; // the snapshot is outdated
         }
         clocks.save(current, nowMs);
+        markOverdueCompacted(nowMs);
         return complete;
+    }
+
+    /** Hands the compacted segments with old dead bytes to the cleaner, which otherwise rewrites only mostly dead runs. */
+    private void markOverdueCompacted(long nowMs) {
+        bySegment.forEach((segment, usage) -> {
+            if (segment.isCompacted()
+                    && !segment.awaitsErasure()
+                    && usage.deadSinceMs() >= 0
+                    && nowMs - usage.deadSinceMs() >= maxDeadAgeMs) {
+                segment.erase(BatchFilter.NONE);
+            }
+        });
     }
 }

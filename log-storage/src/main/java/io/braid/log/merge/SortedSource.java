@@ -6,6 +6,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.rows.RowCursor;
+import io.braid.log.segment.BatchFilter;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.sorted.SortedFile;
@@ -40,6 +41,11 @@ final class SortedSource implements MergeSource {
     @Override
     public SegmentIndex index() throws IOException {
         return segment.index();
+    }
+
+    @Override
+    public BatchFilter erasure() {
+        return segment.filter();
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.braid.log.merge;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.BatchSelector;
+import io.braid.log.segment.BatchFilter;
 import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
@@ -78,6 +80,17 @@ final class SourceBatch implements BatchSelector.Candidate {
             bytesRead += size;
         }
         return buffer.duplicate();
+    }
+
+    boolean isFiltered() {
+        return source.erasure() != BatchFilter.NONE;
+    }
+
+    /** Like {@link #bytes}, without the erased records. */
+    ByteBuffer filtered() throws IOException {
+        return isFiltered()
+                ? source.erasure().apply(new PartitionKey(topicIdMsb(), topicIdLsb(), partition()), bytes())
+                : bytes();
     }
 
     /** Reads only the header, and compares it with the index. The caller must verify the batch's CRC. */

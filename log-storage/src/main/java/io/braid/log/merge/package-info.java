@@ -14,7 +14,7 @@
  *
  * <ul>
  *   <li>Half of a file can be freed, so that at most one byte is written per byte freed.
- *   <li>Some data has been dead for 7 days.
+ *   <li>Some data has been dead for {@code log.rewrite.max.dead.age.ms}, or an erasure has marked the segment.
  *   <li>Eight small segments fit into one and none exceeds half of it, so that each byte is merged a logarithmic
  *       number of times. Four suffice if they reach the limit on batches. A segment with over 8,192 batches first
  *       waits an hour.

@@ -212,6 +212,8 @@ final class EntryReplay {
             if (!segment.isSealed() && row >= 0) {
                 long position = scanner.entryPosition() + (batch - header);
                 segment.rows().add(tables.partitions, row, buffer, batch, position);
+            } else if (!segment.isSealed()) {
+                segment.rows().skip(BatchHeader.sizeInBytes(buffer, batch));
             }
         } else if (toTables) {
             if (type == EntryType.COPY_NOTE) {

@@ -27,9 +27,13 @@ final class CacheFile implements AutoCloseable {
         }
     }
 
+    /** Fills the entire slot, because its previous block may have been longer and hold erased records. */
     void write(int slot, ByteBuffer data) throws StoreException {
         try {
-            ObjectFormat.write(channel(), data, (long) slot * ObjectFormat.BLOCK_BYTES);
+            long position = (long) slot * ObjectFormat.BLOCK_BYTES;
+            int size = data.remaining();
+            ObjectFormat.write(channel(), data, position);
+            ObjectFormat.write(channel(), ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES - size), position + size);
         } catch (IOException e) {
             throw new StoreException(
                     StoreException.Kind.UNAVAILABLE, "cannot write the cache of archived data: " + e, e);

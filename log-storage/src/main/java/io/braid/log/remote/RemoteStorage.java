@@ -57,7 +57,7 @@ public final class RemoteStorage implements AutoCloseable {
     }
 
     /** A call to the store. */
-    interface Request {
+    public interface Request {
         void run() throws IOException;
     }
 
@@ -173,7 +173,7 @@ public final class RemoteStorage implements AutoCloseable {
     }
 
     /** Runs a request on another thread, so that the caller can stop waiting for it. */
-    CompletableFuture<Void> request(Request request) {
+    public CompletableFuture<Void> request(Request request) {
         try {
             return CompletableFuture.runAsync(
                     () -> {
@@ -200,6 +200,14 @@ public final class RemoteStorage implements AutoCloseable {
             scratchReady = true;
         }
         return scratch.get().resolve(name);
+    }
+
+    /** Deletes the records that a crashed process has left in the scratch directory, even if this process never uses it. */
+    public synchronized void discardOldScratch() throws IOException {
+        if (!closed && !scratchReady && scratch != null && Files.isDirectory(scratch.get())) {
+            emptyScratch();
+            scratchReady = true;
+        }
     }
 
     private void emptyScratch() throws IOException {

@@ -46,7 +46,8 @@ public final class RemoteWaits implements AutoCloseable {
         return CURRENT.get() != null;
     }
 
-    static void await(CompletableFuture<Void> request) throws IOException {
+    /** Waits for a request if the thread may, and otherwise throws {@link NotCachedException}. */
+    public static void await(CompletableFuture<Void> request) throws IOException {
         RemoteWaits waits = CURRENT.get();
         if (waits == null && !request.isDone()) {
             throw new NotCachedException(request);

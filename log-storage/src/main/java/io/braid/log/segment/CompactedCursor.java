@@ -54,6 +54,18 @@ public final class CompactedCursor {
         return endOffset();
     }
 
+    /** Returns the offset below which a partition's batches in a segment are superseded by newer compacted segments. */
+    public long supersededBelow(Segment segment, PartitionKey key) throws IOException {
+        if (!segment.isCompacted()) {
+            return endOffset(key.idMsb(), key.idLsb(), key.partition());
+        }
+        return slices(key).stream()
+                .filter(slice -> slice.segment() == segment)
+                .mapToLong(SegmentSlice::fromOffset)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns whether some of the entry's batches are still current, not superseded by a newer run. */
     public boolean isCurrent(CompactedSet.Member member, DirectoryEntry entry) throws IOException {
         for (SegmentSlice slice : slices(new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()))) {

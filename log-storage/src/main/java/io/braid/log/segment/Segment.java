@@ -20,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but
@@ -66,6 +67,9 @@ public final class Segment {
     private volatile IndexHealth indexHealth = IndexHealth.GOOD;
     /** Replaced corrupt indexes, kept open because lookups may still be using them. */
     private final List<SegmentIndex> oldIndexes = new ArrayList<>();
+
+    /** Null unless the segment must be rewritten or deleted now. */
+    private volatile BatchFilter erasure;
 
     private volatile boolean absorbed;
     private volatile boolean replaced;
@@ -172,6 +176,24 @@ public final class Segment {
     /** Marks the segment as corrupt. Must be called on the shard thread. */
     public void onCorrupt() {
         corrupt = true;
+    }
+
+    /** Requires the segment to be rewritten through a filter, or deleted, however little space that frees. Any thread. */
+    public void erase(BatchFilter filter) {
+        erasure = filter;
+    }
+
+    public void cancelErasure() {
+        erasure = null;
+    }
+
+    public boolean awaitsErasure() {
+        return erasure != null;
+    }
+
+    /** Returns the filter that every rewrite must apply to the segment's batches. */
+    public BatchFilter filter() {
+        return Objects.requireNonNullElse(erasure, BatchFilter.NONE);
     }
 
     /** Returns the time by which retention is expected to delete all of the data, or {@code Long.MAX_VALUE}. */

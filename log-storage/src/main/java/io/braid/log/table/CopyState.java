@@ -22,6 +22,16 @@ public record CopyState(long endOffset, int sourceEpoch, int lastCrc, long lastT
     /** The fault of a copy that clients no longer use, because its partition has moved or the move was abandoned. */
     public static final byte MOVED_AWAY = 127;
 
+    /** Replaces the CRC of a batch that has lost some records, because another replica of the source may still have them. */
+    public static final int PARTIAL_CRC = 1;
+
+    /** Returns the {@link #lastCrc} of a batch with records. */
+    public static int crcOf(ByteBuffer buffer, int at) {
+        return BatchHeader.count(buffer, at) <= BatchHeader.lastOffsetDelta(buffer, at)
+                ? PARTIAL_CRC
+                : BatchHeader.crc(buffer, at);
+    }
+
     public boolean movedAway() {
         return fault == MOVED_AWAY;
     }
@@ -51,7 +61,7 @@ public record CopyState(long endOffset, int sourceEpoch, int lastCrc, long lastT
         return new CopyState(
                 end,
                 CopyNote.sourceEpoch(note),
-                hasRecords ? BatchHeader.crc(buffer, at) : 0,
+                hasRecords ? crcOf(buffer, at) : 0,
                 hasRecords ? BatchHeader.maxTimestamp(buffer, at) : lastTimestampMs,
                 Math.max(syncedMs, CopyNote.syncedMs(note)),
                 fault);

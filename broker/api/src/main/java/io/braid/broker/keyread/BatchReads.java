@@ -136,7 +136,8 @@ final class BatchReads {
         }
 
         @Override
-        public BatchWindow onBatch(ByteBuffer batch) throws IOException {
+        public BatchWindow onBatch(ByteBuffer stored) throws IOException {
+            ByteBuffer batch = partition.withoutErasedLetters(stored, work);
             if (partition.outcomeOf(batch) != wanted) {
                 return BatchWindow.empty(BatchHeader.baseOffset(batch, 0), BatchHeader.lastOffset(batch, 0) + 1);
             }

@@ -1,10 +1,12 @@
 package io.braid.broker.keyread;
 
 import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.keys.KeyLookup;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
@@ -27,6 +29,7 @@ final class PartitionRead extends ResolvedPartition {
     private final String topicName;
     private final ShardRead shard;
     private PartitionSnapshot snapshot;
+    private ErasureIndex erasures;
 
     /** The first offset of each producer's undecided transaction. */
     private Map<Long, Long> undecided = Map.of();
@@ -40,6 +43,7 @@ final class PartitionRead extends ResolvedPartition {
     }
 
     void capture(Shards.Snapshots snapshots, ColdPartitions cold) {
+        erasures = snapshots.erasures();
         takeStored(snapshots, -1, false, null, cold, taken -> snapshot = taken);
         // A partition with an open transaction is always cached.
         if (snapshot != null && snapshot.lastStableOffset() < snapshot.highWatermark()) {
@@ -73,6 +77,23 @@ final class PartitionRead extends ResolvedPartition {
         return backward
                 ? lookup().descending(key, storedAs(), position)
                 : lookup().ascending(key, storedAs(), position);
+    }
+
+    /** Returns the offset below which a key's records are erased, although the log may still have them. */
+    long erasedBelow(byte[] key) {
+        return erasures.erasedBelow(topicId(), partition(), key);
+    }
+
+    /** Returns a batch without the dead letters of erased records. */
+    ByteBuffer withoutErasedLetters(ByteBuffer batch, ReadWork work) throws IOException {
+        if (!erasures.erasesLettersOf(topicId())) {
+            return batch;
+        }
+        work.requireReader();
+        work.spend(batch.limit());
+        PartitionKey stored =
+                new PartitionKey(topicId().getMostSignificantBits(), topicId().getLeastSignificantBits(), storedAs());
+        return erasures.eraser().erase(stored, batch.slice(0, batch.limit())).orElse(batch);
     }
 
     Outcome outcomeOf(ByteBuffer batch) {

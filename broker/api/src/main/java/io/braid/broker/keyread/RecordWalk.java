@@ -61,7 +61,7 @@ final class RecordWalk {
         this.key = key;
         this.wanted = wanted;
         this.backward = backward;
-        this.low = low;
+        this.low = Math.max(low, Math.min(high, partition.erasedBelow(key)));
         this.high = high;
     }
 

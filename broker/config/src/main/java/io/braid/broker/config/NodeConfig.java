@@ -289,7 +289,7 @@ public record NodeConfig(
                         v.get(RewriteKeys.THREADS),
                         v.get(RewriteKeys.BYTES_PER_SECOND),
                         v.get(RewriteKeys.MIN_DEAD_RATIO),
-                        v.get(RewriteKeys.MAX_DEAD_AGE_MS),
+                        RewriteKeys.maxDeadAgeMs(v),
                         v.get(RewriteKeys.SORT_AFTER_MS),
                         v.get(RewriteKeys.MERGE_SEGMENTS),
                         v.get(RewriteKeys.INTERVAL_MS)));

@@ -327,9 +327,10 @@ final class NodeConfigChecks {
             reject(RemoteStorageKeys.BACKUP_INTERVAL_MS, "must be -1 or at least 1");
         }
         long keptMs = settings.backupRetentionMs() + settings.deleteGraceMs();
-        if (settings.eraseDeadlineMs() <= keptMs) {
+        ConfigKey<Long> deadline = RewriteKeys.storeDeadline(values);
+        if (settings.eraseDeadlineMs() <= keptMs && (settings.enabled() || deadline != RewriteKeys.ERASE_DEADLINE_MS)) {
             reject(
-                    RemoteStorageKeys.ERASE_DEADLINE_MS,
+                    deadline,
                     "must exceed backup.retention.ms, backup.keep.daily and backup.keep.weekly plus"
                             + " remote.storage.delete.grace.ms, which keep deleted records for "
                             + keptMs + " ms");

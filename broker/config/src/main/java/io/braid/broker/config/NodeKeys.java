@@ -409,6 +409,7 @@ public final class NodeKeys {
                     RewriteKeys.THREADS,
                     RewriteKeys.BYTES_PER_SECOND,
                     RewriteKeys.MIN_DEAD_RATIO,
+                    RewriteKeys.ERASE_DEADLINE_MS,
                     RewriteKeys.MAX_DEAD_AGE_MS,
                     RewriteKeys.SORT_AFTER_MS,
                     RewriteKeys.MERGE_SEGMENTS,

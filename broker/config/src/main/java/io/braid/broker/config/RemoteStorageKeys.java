@@ -135,7 +135,8 @@ public final class RemoteStorageKeys {
             "604800000",
             "ms",
             "The time within which the records of a deleted topic are erased from the object store. It must exceed"
-                    + " the longest retention of restore points plus remote.storage.delete.grace.ms.");
+                    + " the longest retention of restore points plus remote.storage.delete.grace.ms."
+                    + " The default is log.erase.deadline.ms.");
     public static final ConfigKey<Long> CHECK_INTERVAL_MS = key(
             "remote.storage.check.interval.ms",
             longInteger(100, MAX_MS),

@@ -74,7 +74,7 @@ public record RemoteStorageSettings(
                 v.get(RemoteStorageKeys.CACHE_BYTES),
                 v.get(RemoteStorageKeys.REQUEST_TIMEOUT_MS),
                 v.get(RemoteStorageKeys.DELETE_GRACE_MS),
-                v.get(RemoteStorageKeys.ERASE_DEADLINE_MS),
+                v.get(RewriteKeys.storeDeadline(v)),
                 v.get(RemoteStorageKeys.BACKUP_INTERVAL_MS),
                 PointRetention.of(v),
                 v.get(RemoteStorageKeys.REQUEST_DELAY_MS));

@@ -30,13 +30,20 @@ public final class RewriteKeys {
             "",
             "The minimum fraction of a segment that a rewrite must free. A lower value uses less disk"
                     + " space but causes more writes.");
+    public static final ConfigKey<Long> ERASE_DEADLINE_MS = key(
+            "log.erase.deadline.ms",
+            RemoteStorageKeys.ERASE_DEADLINE_MS.type(),
+            "604800000",
+            "ms",
+            "The time within which deleted records leave all replicas and the object store. It is also the default deadline"
+                    + " of an erasure.");
     public static final ConfigKey<Long> MAX_DEAD_AGE_MS = key(
             "log.rewrite.max.dead.age.ms",
             longInteger(1, Long.MAX_VALUE),
-            "604800000",
+            "362880000",
             "ms",
             "The age of deleted data at which a segment is rewritten, regardless of how little space the"
-                    + " rewrite frees.");
+                    + " rewrite frees. The default is 60% of log.erase.deadline.ms.");
     public static final ConfigKey<Long> SORT_AFTER_MS = key(
             "log.rewrite.sort.after.ms",
             longInteger(1, Long.MAX_VALUE),
@@ -58,4 +65,18 @@ public final class RewriteKeys {
             "The minimum interval at which each log is checked for segments to rewrite.");
 
     private RewriteKeys() {}
+
+    /** The rest of the deadline is left for sealing, finding and rewriting the segments. */
+    static long maxDeadAgeMs(ConfigValues values) {
+        return values.isSet(MAX_DEAD_AGE_MS.name())
+                ? values.get(MAX_DEAD_AGE_MS)
+                : Math.max(1, values.get(ERASE_DEADLINE_MS) * 3 / 5);
+    }
+
+    /** Returns the key that sets the deadline of the object store. */
+    static ConfigKey<Long> storeDeadline(ConfigValues values) {
+        return values.isSet(ERASE_DEADLINE_MS.name()) && !values.isSet(RemoteStorageKeys.ERASE_DEADLINE_MS.name())
+                ? ERASE_DEADLINE_MS
+                : RemoteStorageKeys.ERASE_DEADLINE_MS;
+    }
 }

@@ -28,6 +28,7 @@ public final class LogMetrics implements LogListener {
     private final LongAdder keyIndexRebuilds = new LongAdder();
     private final LongAdder rewrites = new LongAdder();
     private final LongAdder rewrittenSegments = new LongAdder();
+    private final LongAdder erasedSegments = new LongAdder();
     private final LongAdder rewriteBytes = new LongAdder();
     private final LongAdder rewriteFreed = new LongAdder();
     /** The bytes of deleted batches that remain in each shard's segments, as of its last scan. */
@@ -54,6 +55,7 @@ public final class LogMetrics implements LogListener {
         meters.counter(Metric.REWRITTEN_SEGMENTS, rewrittenSegments::sum);
         meters.counter(Metric.REWRITE_BYTES, rewriteBytes::sum);
         meters.counter(Metric.REWRITE_FREED_BYTES, rewriteFreed::sum);
+        meters.counter(Metric.ERASED_SEGMENTS, erasedSegments::sum);
         meters.gauge(
                 Metric.DEAD_BYTES,
                 () -> dead.values().stream().mapToLong(Long::longValue).sum());
@@ -107,6 +109,11 @@ public final class LogMetrics implements LogListener {
     public void onSegmentDeleted(int shard, long firstLsn, long bytes) {
         deleted.increment();
         deletedBytes.add(bytes);
+    }
+
+    @Override
+    public void onErased(int shard, int segments) {
+        erasedSegments.add(segments);
     }
 
     @Override

@@ -141,6 +141,11 @@ enum Metric {
             "bytes",
             "The bytes written by rewrites. Divide by the appended bytes for the write amplification."),
     REWRITE_FREED_BYTES("braid.log.rewrite.freed.bytes", Kind.COUNTER, "bytes", "The disk space that rewrites freed."),
+    ERASED_SEGMENTS(
+            "braid.log.erased.segments",
+            Kind.COUNTER,
+            "segments",
+            "The number of segments and objects with erased data that this broker has replaced or deleted."),
     DEAD_BYTES(
             "braid.log.dead.bytes",
             Kind.GAUGE,

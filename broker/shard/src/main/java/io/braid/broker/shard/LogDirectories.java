@@ -11,6 +11,7 @@ import io.braid.log.state.StateBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -218,6 +220,35 @@ public final class LogDirectories {
     /** Limits how many logs per directory are rewritten concurrently, and the rate at which they are read. */
     public void limitRewriting(int logsAtOnce, long bytesPerSecond) {
         usable.values().forEach(directory -> directory.limitRewriting(logsAtOnce, bytesPerSecond));
+    }
+
+    /** Like {@link LogDirectory#discardAbandoned} for all directories. Includes the shards of unusable ones. Blocks. */
+    Map<Integer, Boolean> discardAbandoned(IntPredicate mayResume) throws IOException {
+        Map<Integer, Boolean> found = new TreeMap<>();
+        synchronized (homes) {
+            homes.all().keySet().forEach(shard -> found.put(shard, false));
+        }
+        for (LogDirectory directory : usable.values()) {
+            if (!directory.failed()) {
+                directory
+                        .discardAbandoned(mayResume)
+                        .forEach((shard, more) -> found.merge(shard, more, Boolean::logicalOr));
+            }
+        }
+        return found;
+    }
+
+    /** Returns the time that rewriting needs for some bytes of each shard. The directories work concurrently. */
+    long rewriteMs(Map<Integer, Long> bytesByShard) {
+        Map<LogDirectory, Long> bytes = new HashMap<>();
+        synchronized (homes) {
+            bytesByShard.forEach((shard, more) ->
+                    homes.home(shard).map(usable::get).ifPresent(home -> bytes.merge(home, more, Long::sum)));
+        }
+        return bytes.entrySet().stream()
+                .mapToLong(one -> 1000 * one.getValue() / one.getKey().rewriteBytesPerSecond())
+                .max()
+                .orElse(0);
     }
 
     /** Warms up the append path in a writable directory. Blocks; failures are ignored. */

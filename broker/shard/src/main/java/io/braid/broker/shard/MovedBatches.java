@@ -1,11 +1,14 @@
 package io.braid.broker.shard;
 
 import io.braid.image.CopyKey;
+import io.braid.log.SharedLog;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.table.PartitionState;
+import io.braid.log.table.PartitionTable;
 import io.braid.log.table.StreamState;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
@@ -16,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the batches of a partition that moves to another shard or is restored. Stateless. */
@@ -23,15 +27,27 @@ public final class MovedBatches {
     private MovedBatches() {}
 
     /** Implements {@link io.braid.broker.move.MoveHost#read}. No thread waits for an object store. */
-    static CompletableFuture<byte[]> read(PartitionView view, long from, long end, int maxBytes, Executor readers) {
+    static CompletableFuture<byte[]> read(
+            SharedLog log, int row, long from, long end, int maxBytes, ShardHost.Context context) {
+        PartitionTable table = log.partitions();
+        PartitionKey partition = new PartitionKey(table.topicIdMsb(row), table.topicIdLsb(row), table.partition(row));
+        // The target may have completed an erasure that the source has not.
+        return read(log.view(row), from, end, maxBytes, context.moveReaders(), batches -> context.erasures()
+                .eraser()
+                .applyToAll(partition, batches));
+    }
+
+    private static CompletableFuture<byte[]> read(
+            PartitionView view, long from, long end, int maxBytes, Executor readers, UnaryOperator<byte[]> erase) {
         return CompletableFuture.completedFuture(view)
                 .thenComposeAsync(
                         ignored -> {
                             try {
                                 return CompletableFuture.completedFuture(
-                                        readNow(view, view.compactedEnd(), from, end, maxBytes));
+                                        erase.apply(readNow(view, view.compactedEnd(), from, end, maxBytes)));
                             } catch (NotCachedException e) {
-                                return e.loaded().thenCompose(loaded -> read(view, from, end, maxBytes, readers));
+                                return e.loaded()
+                                        .thenCompose(loaded -> read(view, from, end, maxBytes, readers, erase));
                             } catch (IOException e) {
                                 return CompletableFuture.failedFuture(e);
                             }

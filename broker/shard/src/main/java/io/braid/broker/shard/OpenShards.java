@@ -96,7 +96,8 @@ final class OpenShards {
                 () -> services.get().moves(),
                 moveReaders,
                 new ExpiryKeys(),
-                () -> keyPolicy);
+                () -> keyPolicy,
+                new ErasureIndex());
     }
 
     void keyPolicy(KeyIndexPolicy policy) {
@@ -109,6 +110,10 @@ final class OpenShards {
 
     StateCounters counters() {
         return context.counters();
+    }
+
+    ErasureIndex erasures() {
+        return context.erasures();
     }
 
     ExpiryKeys expiryKeys() {

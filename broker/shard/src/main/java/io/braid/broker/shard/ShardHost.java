@@ -66,7 +66,8 @@ final class ShardHost implements TransactionParticipant.Host {
             Supplier<MoveEnvironment> moves,
             Executor moveReaders,
             ExpiryKeys expiryKeys,
-            Supplier<KeyIndexPolicy> keyPolicy) {}
+            Supplier<KeyIndexPolicy> keyPolicy,
+            ErasureIndex erasures) {}
 
     private final int shardId;
     private final SharedLog log;
@@ -111,7 +112,7 @@ final class ShardHost implements TransactionParticipant.Host {
         this.notifier = new FetchNotifier(log);
         SharedLogStore store = new SharedLogStore(log);
         this.replica = new ShardReplica(shardId, context.config(), store, notifier);
-        this.reads = new ShardReads(shardId, log, replica, notifier, context.keyPolicy());
+        this.reads = new ShardReads(shardId, log, replica, notifier, context.keyPolicy(), context.erasures());
         this.followers = new ReplicaServing(shardId, log, replica, thread);
         this.following = new ReplicaFollowing(this, log, replica, notifier, context.counters());
         this.openTransactions = context.transactionLimit().open();
@@ -126,8 +127,8 @@ final class ShardHost implements TransactionParticipant.Host {
         this.copies = new CopiedPartitions(this, store, replica);
         this.appends = new ShardAppends(this, replica, transactions, closed, followed, context.counters());
         this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
-        ShardMoves.Reader reader = (row, from, end, maxBytes) ->
-                MovedBatches.read(log.view(row), from, end, maxBytes, context.moveReaders());
+        ShardMoves.Reader reader =
+                (row, from, end, maxBytes) -> MovedBatches.read(log, row, from, end, maxBytes, context);
         this.moves = new ShardMoves(
                 this,
                 store,

@@ -42,6 +42,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private final ShardReplica replica;
     private final FetchNotifier notifier;
     private final Supplier<KeyIndexPolicy> keyPolicy;
+    private final ErasureIndex erasures;
 
     /** Weakly referenced, so kept only while a reader uses it, because it may retain a copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
@@ -60,8 +61,10 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
             SharedLog log,
             ShardReplica replica,
             FetchNotifier notifier,
-            Supplier<KeyIndexPolicy> keyPolicy) {
+            Supplier<KeyIndexPolicy> keyPolicy,
+            ErasureIndex erasures) {
         this.keyPolicy = keyPolicy;
+        this.erasures = erasures;
         this.shardId = shardId;
         this.log = log;
         this.replica = replica;
@@ -315,6 +318,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
         return replica.settled() && notifier.journal().is(journal)
                 ? Optional.of(log.tableSnapshot())
                 : Optional.empty();
+    }
+
+    @Override
+    public ErasureIndex erasures() {
+        return erasures;
     }
 
     @Override

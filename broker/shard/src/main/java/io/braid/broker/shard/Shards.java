@@ -726,6 +726,11 @@ public final class Shards implements ShardAccess, AutoCloseable {
             throw new UnsupportedOperationException("the shard has no key index");
         }
 
+        /** Returns the erasures whose records reads by key must hide. Any thread may use the result. */
+        default ErasureIndex erasures() {
+            return new ErasureIndex();
+        }
+
         /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */
         RangeSnapshot range(TopicRanges selected);
 

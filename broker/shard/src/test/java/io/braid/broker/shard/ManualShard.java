@@ -99,7 +99,8 @@ final class ManualShard implements AutoCloseable {
                         () -> moves,
                         reads::add,
                         new ExpiryKeys(),
-                        () -> KeyIndexPolicy.NONE));
+                        () -> KeyIndexPolicy.NONE,
+                        new ErasureIndex()));
         thread.add(host);
     }
 

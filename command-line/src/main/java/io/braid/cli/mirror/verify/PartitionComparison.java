@@ -144,6 +144,11 @@ final class PartitionComparison {
                     counted.records.add(batch.isControlBatch() ? 0 : batch.countOrNull());
                     there.skipBatch();
                     here.skipBatch();
+                } else if (differByErasure(there, here)) {
+                    Optional<Difference> found = mergeErased(there, here, keys, counted);
+                    if (found.isPresent()) {
+                        return found;
+                    }
                 } else if (there.record() == null && here.record() == null) {
                     return Optional.empty();
                 } else {
@@ -165,6 +170,50 @@ final class PartitionComparison {
                 && original.sizeInBytes() == copied.sizeInBytes()
                 && original.checksum() == copied.checksum()
                 && !outcomesDiffer(there.batch(), here.batch());
+    }
+
+    /** Erasure keeps the header of every batch, and each cluster rewrites its batches at another time. */
+    private boolean differByErasure(RecordCursor there, RecordCursor here) {
+        RecordBatch original = there.wholeBatch();
+        RecordBatch copied = here.wholeBatch();
+        return original != null
+                && copied != null
+                && !original.isControlBatch()
+                && original.baseOffset() == copied.baseOffset()
+                && original.lastOffset() == copied.lastOffset()
+                && original.producerId() == copied.producerId()
+                && original.baseSequence() == copied.baseSequence()
+                && Math.min(original.countOrNull(), copied.countOrNull())
+                        <= original.lastOffset() - original.baseOffset()
+                && !source.isCompacted()
+                && !copy.isCompacted();
+    }
+
+    /** Consumes one batch of each side, and compares the records that both still have. */
+    private Optional<Difference> mergeErased(
+            RecordCursor there, RecordCursor here, UnmatchedKeys keys, Totals counted) {
+        int originals = there.wholeBatch().countOrNull();
+        int copies = here.wholeBatch().countOrNull();
+        if (originals == 0) {
+            there.skipBatch();
+        }
+        if (copies == 0) {
+            here.skipBatch();
+        }
+        Optional<Difference> found = Optional.empty();
+        while (found.isEmpty() && originals + copies > 0) {
+            long original = originals == 0 ? Long.MAX_VALUE : there.record().offset();
+            long copied = copies == 0 ? Long.MAX_VALUE : here.record().offset();
+            if (original == copied) {
+                found = mergeRecord(there, here, keys, counted);
+            } else {
+                (original < copied ? there : here).skipRecord();
+                counted.compacted.increment();
+            }
+            originals -= original <= copied ? 1 : 0;
+            copies -= copied <= original ? 1 : 0;
+        }
+        return found;
     }
 
     private static boolean outcomesDiffer(Batch original, Batch copied) {

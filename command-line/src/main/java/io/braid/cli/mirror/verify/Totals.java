@@ -23,7 +23,7 @@ public final class Totals {
         return records.sum();
     }
 
-    /** Returns the number of records that only one side of a compacted topic has. */
+    /** Returns the number of records that compaction or erasure has removed from only one side. */
     public long compacted() {
         return compacted.sum();
     }

@@ -140,6 +140,9 @@ class PartitionComparisonTest {
                 "0:a=1 1:a=2 2:c=3  | 1:a=2 2:c=3        | false | MISSING 0",
                 "0:a=1 1:b=2        | 0:a=1 1:b=2 2:c=3  | false | EXTRA 2",
                 "0:a=1              |                    | false | MISSING 0",
+                // Only one side has erased a record yet.
+                "0:a=1,2:c=3 3:d=4  | 0:a=1,1:b=2,2:c=3 3:d=4 | false | equal",
+                "0:a=1,1:b=2,2:c=3  | 0:a=1,2:c=9        | false | DIFFERENT 2",
                 // Each side has compacted other records.
                 "0:a=1 2:a=2,3:b=2  | 1:b=1 2:a=2,3:b=2  | true  | equal",
                 "0:a=1,1:b=1 2:a=2  | 2:a=2              | true  | MISSING 1",

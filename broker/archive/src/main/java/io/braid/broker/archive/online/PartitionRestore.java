@@ -3,6 +3,7 @@ package io.braid.broker.archive.online;
 import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.image.TopicImage;
+import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
@@ -78,6 +79,7 @@ final class PartitionRestore {
     boolean hasDiverged() throws IOException {
         long last = position.copiedEnd() - 1;
         return position.lastCrc() != 0
+                && position.lastCrc() != CopyState.PARTIAL_CRC
                 && !isOccupied()
                 && last >= source.logStartOffset()
                 && last < source.nextOffset()

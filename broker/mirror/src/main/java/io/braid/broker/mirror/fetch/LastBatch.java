@@ -25,7 +25,7 @@ record LastBatch(int epoch, int crc, long timestampMs) {
                 ? NONE
                 : new LastBatch(
                         BatchHeader.leaderEpoch(batches, at),
-                        BatchHeader.crc(batches, at),
+                        CopyState.crcOf(batches, at),
                         BatchHeader.maxTimestamp(batches, at));
     }
 
@@ -50,6 +50,7 @@ record LastBatch(int epoch, int crc, long timestampMs) {
         boolean intact = BatchHeader.count(batches, 0) == BatchHeader.lastOffsetDelta(batches, 0) + 1
                 && (BatchHeader.attributes(batches, 0) & BatchHeader.DELETE_HORIZON_FLAG) == 0;
         return intact
+                && crc != CopyState.PARTIAL_CRC
                 && BatchHeader.crc(batches, 0) != crc
                 && (!rewritten || BatchHeader.maxTimestamp(batches, 0) != timestampMs);
     }

@@ -371,6 +371,11 @@ public final class PartitionFetcher {
         heard = true;
     }
 
+    /** An erasure in a Braid source also removes records, but leaves every batch's header. */
+    private boolean mayLackTombstones(BatchSummary summary) {
+        return summary.compacted() && (mode == FetchMode.KAFKA || rules.compacted() || summary.gap());
+    }
+
     private Optional<PartitionCopy> copy(CopiedBatches batches, BatchSummary summary, long nowMs) {
         long safeMs = firstCopy ? Math.max(rules.deleteRetentionMs(), MIN_FIRST_COPY_MS) : rules.deleteRetentionMs();
         if (!lagEstimated) {
@@ -379,7 +384,7 @@ public final class PartitionFetcher {
         }
         if (startOffset == endOffset || skipOffset > 0) {
             clock.onEmpty(nowMs);
-        } else if (summary.compacted() && nowMs - clock.fetchedMs() > safeMs) {
+        } else if (mayLackTombstones(summary) && nowMs - clock.fetchedMs() > safeMs) {
             return stop(CopyFault.COMPACTED);
         }
         copiedRecords += summary.records();

@@ -1,0 +1,248 @@
+package io.braid.broker.shard;
+
+import io.braid.image.ClusterImage;
+import io.braid.image.ErasedKeys;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureTarget;
+import io.braid.image.Erasures;
+import io.braid.image.Relocations;
+import io.braid.image.TopicImage;
+import io.braid.log.erase.BatchEraser;
+import io.braid.log.erase.ErasedRecords;
+import io.braid.log.index.PartitionKey;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Matches records against the active erasures of the newest metadata. The cost for a record does not grow with the number
+ * of erased keys. New erasures are added in place, and the tables are rebuilt only when erasures end. Thread-safe.
+ */
+public final class ErasureIndex {
+    /** Requests cannot erase longer keys. */
+    private static final int MAX_KEY_BYTES = 1 << 20;
+
+    /** Longer names and values of headers cannot identify a dead letter's source. */
+    private static final int MAX_HEADER_BYTES = 1024;
+
+    /** The partition of a copy that the metadata has forgotten. All its batches are dead, so no end offset applies. */
+    private static final int FORGOTTEN = -1;
+
+    private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
+    private volatile Tables tables = new Tables();
+
+    private static final class Tables {
+        /** The version at which each erasure was added, by id. Guarded by the index. */
+        final Map<Long, Long> versions = new HashMap<>();
+
+        final Set<Uuid> salts = ConcurrentHashMap.newKeySet();
+        final Map<Uuid, List<Erasure>> byHash = new ConcurrentHashMap<>();
+        final Map<Uuid, Target> byTopic = new ConcurrentHashMap<>();
+        volatile Erasures source = Erasures.NONE;
+    }
+
+    /** The erasures that concern one topic. */
+    private static final class Target {
+        final NavigableSet<Long> versions = new ConcurrentSkipListSet<>();
+        final Map<Integer, Long> endOffsets = new ConcurrentHashMap<>();
+
+        /** The erasures of entire topics whose dead letters this topic may hold. */
+        final Collection<Erasure> ofTopics = new ConcurrentLinkedQueue<>();
+
+        volatile boolean hasLetters;
+    }
+
+    /** Sets the source of the metadata. Call this before the shards serve reads. */
+    public void follow(Supplier<ClusterImage> newest) {
+        images = newest;
+    }
+
+    /** Indexes new erasures now, so that no reader has to. */
+    public void refresh() {
+        var unused = tables();
+    }
+
+    private Tables tables() {
+        Tables current = tables;
+        return current.source == images.get().erasures() ? current : update();
+    }
+
+    private synchronized Tables update() {
+        Erasures newest = images.get().erasures();
+        if (tables.source != newest) {
+            long remaining = newest.active().stream()
+                    .filter(erasure -> tables.versions.containsKey(erasure.id()))
+                    .count();
+            Tables next = remaining == tables.versions.size() ? tables : new Tables();
+            for (Erasure erasure : newest.active()) {
+                if (!Objects.equals(next.versions.put(erasure.id(), erasure.version()), erasure.version())) {
+                    add(next, erasure);
+                }
+            }
+            next.source = newest;
+            tables = next;
+        }
+        return tables;
+    }
+
+    private static void add(Tables to, Erasure erasure) {
+        List<Erasure> alone = List.of(erasure);
+        for (Uuid hash : erasure.keys().hashes()) {
+            to.salts.add(erasure.keys().salt());
+            to.byHash.merge(hash, alone, (earlier, added) -> Stream.concat(
+                            earlier.stream().filter(other -> other.id() != erasure.id()), added.stream())
+                    .toList());
+        }
+        for (ErasureTarget topic : erasure.targets()) {
+            Target target = to.byTopic.computeIfAbsent(topic.topicId(), id -> new Target());
+            target.versions.add(erasure.version());
+            topic.ends().forEach(end -> target.endOffsets.merge(end.partition(), end.offset(), Math::max));
+            if (topic.kind() == ErasureTarget.Kind.DEAD_LETTERS) {
+                target.hasLetters = true;
+            }
+            if (erasure.erasesTopics()) {
+                target.ofTopics.add(erasure);
+            }
+        }
+    }
+
+    /** Returns the topics from which the active erasures remove individual records. */
+    public Set<Uuid> topicIds() {
+        return Collections.unmodifiableSet(tables().byTopic.keySet());
+    }
+
+    /** Returns the offset below which all of a key's records in a client's partition are erased, or 0. */
+    public long erasedBelow(Uuid topicId, int partition, byte[] key) {
+        Tables current = tables();
+        return !current.byTopic.containsKey(topicId)
+                ? 0
+                : erasuresOf(current, key).stream()
+                        .flatMap(erasure -> erasure.target(topicId).stream())
+                        .filter(target -> target.kind() == ErasureTarget.Kind.KEYS)
+                        .mapToLong(target -> target.endOffset(partition))
+                        .max()
+                        .orElse(0);
+    }
+
+    /** Returns whether a topic may hold erased dead letters, which only the {@link #eraser} recognizes. */
+    public boolean erasesLettersOf(Uuid topicId) {
+        Target target = tables().byTopic.get(topicId);
+        return target != null && target.hasLetters;
+    }
+
+    private static List<Erasure> erasuresOf(Tables tables, byte[] key) {
+        List<Erasure> found = new ArrayList<>();
+        for (Uuid salt : tables.salts) {
+            found.addAll(tables.byHash.getOrDefault(ErasedKeys.hash(salt, ByteBuffer.wrap(key)), List.of()));
+        }
+        return found;
+    }
+
+    /** Returns an eraser for all active erasures. */
+    public BatchEraser eraser() {
+        return new BatchEraser(records(0, Long.MAX_VALUE));
+    }
+
+    /** Returns the records that the erasures with versions in {@code (afterVersion, throughVersion]} remove. */
+    public ErasedRecords records(long afterVersion, long throughVersion) {
+        return stored -> {
+            Tables current = tables();
+            Uuid topicId = new Uuid(stored.idMsb(), stored.idLsb());
+            Target target = current.byTopic.get(topicId);
+            if (target == null
+                    || target.versions
+                            .subSet(afterVersion, false, throughVersion, true)
+                            .isEmpty()) {
+                return Optional.empty();
+            }
+            return partitionOf(topicId, stored.partition())
+                    .map(partition -> new ErasedRecords.InPartition(
+                            partition == FORGOTTEN ? Long.MAX_VALUE : target.endOffsets.getOrDefault(partition, 0L),
+                            record -> {
+                                byte[] key = field(record, MAX_KEY_BYTES);
+                                List<Erasure> candidates = key == null ? new ArrayList<>() : erasuresOf(current, key);
+                                candidates.addAll(target.ofTopics);
+                                candidates.removeIf(
+                                        one -> one.version() <= afterVersion || one.version() > throughVersion);
+                                return anyErases(candidates, topicId, partition, record);
+                            }));
+        };
+    }
+
+    /** Returns empty for a copy that is newer than the metadata. Its move has omitted the erased records. */
+    private Optional<Integer> partitionOf(Uuid topicId, int storedAs) {
+        Relocations moved = storedAs < PartitionKey.FIRST_MOVED
+                ? Relocations.NONE
+                : images.get().topic(topicId).map(TopicImage::relocations).orElse(null);
+        if (moved == null) {
+            return Optional.of(FORGOTTEN);
+        }
+        return storedAs < moved.nextStoredAs() ? Optional.of(moved.partitionOf(storedAs)) : Optional.empty();
+    }
+
+    /** @param record positioned at its value */
+    private static boolean anyErases(List<Erasure> candidates, Uuid topicId, int partition, RecordStream record)
+            throws IOException {
+        Map<String, String> headers = null;
+        for (Erasure erasure : candidates) {
+            for (ErasureTarget target : erasure.targets()) {
+                if (!target.topicId().equals(topicId)
+                        || (partition != FORGOTTEN && record.offset() >= target.endOffset(partition))) {
+                    continue;
+                }
+                if (target.kind() == ErasureTarget.Kind.KEYS) {
+                    return true;
+                }
+                headers = headers == null ? letterHeaders(record) : headers;
+                if (erasure.erasesLetter(record.timestamp(), headers::get)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static Map<String, String> letterHeaders(RecordStream record) throws IOException {
+        Map<String, String> headers = new HashMap<>();
+        record.skipField();
+        for (int left = record.readVarint(); left > 0; left--) {
+            String name = string(field(record, MAX_HEADER_BYTES));
+            String value = string(field(record, MAX_HEADER_BYTES));
+            if (name != null && name.startsWith(Erasure.LETTER_HEADERS)) {
+                headers.put(name, value);
+            }
+        }
+        return headers;
+    }
+
+    private static String string(byte[] bytes) {
+        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** Reads a key or a value. Returns null if it is null or too long. */
+    private static byte[] field(RecordStream record, int maxBytes) throws IOException {
+        int bytes = record.readVarint();
+        if (bytes >= 0 && bytes <= maxBytes) {
+            return record.readBytes(bytes);
+        }
+        record.skip(Math.max(0, bytes));
+        return null;
+    }
+}

@@ -1,0 +1,26 @@
+package io.braid.log.erase;
+
+import io.braid.log.index.PartitionKey;
+import io.braid.protocol.records.RecordStream;
+import java.io.IOException;
+import java.util.Optional;
+
+/** The individual records that some erasures remove. Thread-safe. */
+public interface ErasedRecords {
+    /** Returns empty if the partition has no erased records. May block. */
+    Optional<InPartition> in(PartitionKey partition);
+
+    /** Decides whether a record is erased. */
+    interface RecordTest {
+        /** Receives a record that is positioned at its key, and may read any of its fields. */
+        boolean isErased(RecordStream record) throws IOException;
+    }
+
+    /** The erased records of one partition, all of which are below {@code endOffset}. */
+    record InPartition(long endOffset, RecordTest test) {}
+
+    /** Returns the offset from which a partition has no erased records, or 0 if it has none. */
+    default long endOffset(PartitionKey partition) {
+        return in(partition).map(InPartition::endOffset).orElse(0L);
+    }
+}

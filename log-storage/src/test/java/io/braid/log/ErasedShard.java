@@ -1,0 +1,185 @@
+package io.braid.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.log.erase.ErasedRecords;
+import io.braid.log.erase.ErasurePolicy;
+import io.braid.log.erase.LogErasure;
+import io.braid.log.index.PartitionKey;
+import io.braid.log.remote.RemoteWaits;
+import io.braid.log.store.ObjectStore;
+import io.braid.log.table.PartitionTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** Runs erasures on an {@link ArchivedShard}, and searches its files whenever a location reports completion. */
+final class ErasedShard implements ErasurePolicy {
+    /** @param key null for an erasure of topics */
+    private record Request(PartitionKey partition, String key, long endOffset, List<String> markers) {}
+
+    final ArchivedRecords records;
+    final Map<ArchivedShard.Replica, List<LogErasure.Status>> statuses = new HashMap<>();
+    Optional<String> behind = Optional.empty();
+    long dueId = Long.MAX_VALUE;
+
+    private final ArchivedShard shard;
+    private final NavigableMap<Long, Request> requests = new TreeMap<>();
+    private final Set<Uuid> deleted = new HashSet<>();
+    private final Set<List<Object>> searched = new HashSet<>();
+    private long lastId;
+
+    ErasedShard(ArchivedShard shard) {
+        this.shard = shard;
+        this.records = new ArchivedRecords(shard);
+    }
+
+    /** Requests the erasure of a topic. The caller deletes it from the log. */
+    void eraseTopic(PartitionKey of) {
+        deleted.add(new Uuid(of.idMsb(), of.idLsb()));
+        requests.put(++lastId, new Request(of, null, 0, List.of(ArchivedRecords.markOf(of))));
+    }
+
+    /** @param reused whether later records will have the key, so that only the values are markers */
+    void eraseKey(PartitionKey partition, String key, boolean reused) throws IOException {
+        shard.commit();
+        PartitionTable table = shard.leader.log().partitions();
+        long end = table.nextOffset(table.find(partition.idMsb(), partition.idLsb(), partition.partition()));
+        List<String> values = records.erase(partition, key, end);
+        requests.put(++lastId, new Request(partition, key, end, reused ? values : List.of(key)));
+    }
+
+    /** Polls a replica once, and fails if it reports a completion too early. */
+    void poll(ArchivedShard.Replica replica) throws IOException {
+        LogErasure.Step step = replica.log().erasure().poll(this, behind, shard.nowMs);
+        statuses.put(replica, step.passes());
+
+        for (LogErasure.Status pass : step.passes()) {
+            List<String> markers = in(pass.afterId(), pass.throughId())
+                    .flatMap(one -> one.markers().stream())
+                    .toList();
+            if (pass.replica().isComplete() && searched.add(List.of(replica.log(), pass.throughId()))) {
+                assertThat(filesWith(replica, markers)).isEmpty();
+            }
+            if (replica == shard.leader
+                    && pass.archive().isComplete()
+                    && searched.add(List.of(shard.epoch, pass.throughId()))) {
+                assertThat(objectsWith(markers)).isEmpty();
+            }
+        }
+        RemoteWaits.during(() -> false, () -> step.work().run(nanos -> {}));
+    }
+
+    void rounds(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            for (ArchivedShard.Replica replica : shard.replicas) {
+                poll(replica);
+                replica.compact();
+            }
+            shard.settle(2000);
+        }
+    }
+
+    /** Completes all erasures well before the deadline of ordinary deletions, and checks the other records. */
+    void finish() throws IOException {
+        statuses.clear();
+        for (int round = 0; !requests.keySet().stream().allMatch(this::isComplete); round++) {
+            assertThat(round).as("%s", statuses.values()).isLessThan(60);
+            rounds(1);
+        }
+        records.checkAll();
+    }
+
+    void forgetAll() {
+        requests.clear();
+    }
+
+    private boolean isComplete(long id) {
+        return shard.replicas.stream().allMatch(replica -> statuses.getOrDefault(replica, List.of()).stream()
+                .anyMatch(pass ->
+                        pass.covers(id) && (replica == shard.leader ? pass.archive() : pass.replica()).isComplete()));
+    }
+
+    static List<Path> filesWith(ArchivedShard.Replica replica, List<String> markers) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> log = Files.walk(replica.directory());
+                Stream<Path> cache = Files.walk(replica.remote.scratchFile(""))) {
+            for (Path file :
+                    Stream.concat(log, cache).filter(Files::isRegularFile).toList()) {
+                if (contains(Files.readAllBytes(file), markers)) {
+                    found.add(file);
+                }
+            }
+        }
+        return found;
+    }
+
+    List<String> objectsWith(List<String> markers) throws IOException {
+        List<ObjectStore.Listed> objects = new ArrayList<>();
+        shard.store.list("", objects::add);
+        List<String> found = new ArrayList<>();
+        for (ObjectStore.Listed object : objects) {
+            if (contains(shard.store.get(object.key(), (int) object.size()), markers)) {
+                found.add(object.key());
+            }
+        }
+        return found;
+    }
+
+    private static boolean contains(byte[] bytes, List<String> markers) {
+        return markers.stream().anyMatch(new String(bytes, StandardCharsets.ISO_8859_1)::contains);
+    }
+
+    private Stream<Request> in(long afterId, long throughId) {
+        return requests.subMap(afterId, false, throughId, true).values().stream();
+    }
+
+    @Override
+    public NavigableSet<Long> ids() {
+        return new TreeSet<>(requests.keySet());
+    }
+
+    @Override
+    public long dueId() {
+        return dueId;
+    }
+
+    @Override
+    public ErasedRecords records(long afterId, long throughId) {
+        List<Request> keys =
+                in(afterId, throughId).filter(one -> one.key() != null).toList();
+        return partition -> {
+            Map<String, Long> ends = keys.stream()
+                    .filter(one -> one.partition().equals(partition))
+                    .collect(Collectors.toMap(Request::key, Request::endOffset, Math::max));
+            return ends.values().stream()
+                    .max(Long::compare)
+                    .map(end -> new ErasedRecords.InPartition(
+                            end,
+                            record -> record.offset()
+                                    < ends.getOrDefault(
+                                            new String(record.readBytes(record.readVarint()), StandardCharsets.UTF_8),
+                                            0L)));
+        };
+    }
+
+    @Override
+    public boolean hasTopic(Uuid topic) {
+        return !deleted.contains(topic);
+    }
+}
