@@ -125,6 +125,8 @@ check "pipeline-scenarios" 'x.get("good", True) and x[{"rebalance": "restartMaxM
 
 check "streams" '"ratio" in x or "heapBytesPerConnection" in x or x["records"] > 0 and x.get("good", True) and x.get("reconnectedMs", 1) > 0' \
   streams topics keys fan-out appends creations failover --connections 20 --streams 100 --rate 100 --rounds 1 --seconds 1 --warm-up 1 --heap 256m
+check "streams over HTTP/2" 'x["perConnection"] == 3 and x.get("latencies", 100) == 100' \
+  streams topics --connections 20 --per-connection 3 --rate 100 --rounds 1 --seconds 1 --warm-up 1 --heap 256m
 check "views" 'x["what"] in ("latency", "ratio") or x["records"] == 4000 and x["recordsPerS"] > 0 and x["cpuMicrosPerRecord"] > 0' \
   views --topics 2000 --records 2 --reps 1 --rate 100 --seconds 2 --heap 256m
 check "validation" 'x["cpuNanosPerRecord"] > 0 and (x["validation"] == "id" or x["libraryNanosPerRecord"] > 0)' \

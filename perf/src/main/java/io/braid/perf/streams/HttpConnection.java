@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -47,6 +48,16 @@ abstract class HttpConnection {
                 + "\r\n\r\n" + body;
     }
 
+    static Channel open(EventLoop loop, InetSocketAddress address, ChannelHandler handler) {
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .option(ChannelOption.SO_LINGER, 0) // sockets in TIME_WAIT would exhaust the ephemeral ports
+                .handler(handler)
+                .connect(address)
+                .channel();
+    }
+
     abstract void onConnected();
 
     /** Receives the next part of a successful response's body. */
@@ -59,13 +70,7 @@ abstract class HttpConnection {
         if (closed || loop.isShuttingDown()) {
             return;
         }
-        channel = new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.SO_LINGER, 0) // sockets in TIME_WAIT would exhaust the ephemeral ports
-                .handler(new Decoder())
-                .connect(nodes.get(node++ % nodes.size()))
-                .channel();
+        channel = open(loop, nodes.get(node++ % nodes.size()), new Decoder());
         channel.closeFuture().addListener(lost -> loop.schedule(this::connect, RECONNECT_MS, TimeUnit.MILLISECONDS));
     }
 

@@ -4,6 +4,7 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Wait;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,9 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
- * Live readers with a connection each, which resume on the next node as a browser would behind a load balancer. One
+ * Live readers. Over HTTP/1.1, they resume on the next node as a browser would behind a load balancer. One
  * thread calls the methods, and the event loop owns the connections.
  */
 final class Readers implements AutoCloseable {
@@ -26,23 +28,38 @@ final class Readers implements AutoCloseable {
     private final EventLoop loop;
     private final StreamApi api;
     private final List<Reader> readers = new ArrayList<>();
+    private final List<Runnable> closers = new ArrayList<>();
     private final LatencyRecorder latencies = new LatencyRecorder();
     private final AtomicLong opened = new AtomicLong();
     private volatile long lastOpenedNs;
     private volatile String lastError = "none";
 
     /** Spreads the readers evenly over the streams, and waits until each has received its position. */
-    Readers(EventLoop loop, List<InetSocketAddress> nodes, StreamApi api, int count, int streams) throws IOException {
+    Readers(EventLoop loop, List<InetSocketAddress> nodes, StreamApi api, int count, int streams, int perConnection)
+            throws IOException {
         this.loop = loop;
         this.api = api;
-        for (int i = 1; i <= count; i++) {
-            Reader reader = new Reader(nodes, i, i % streams);
-            readers.add(reader);
-            loop.execute(reader::connect);
-            if ((i % OPENED_TOGETHER == 0 || i == count)
-                    && !Wait.until(TIMEOUT, 1, () -> opened.get() >= readers.size())) {
-                throw new IOException(
-                        "only " + opened + " of " + count + " readers connected; last error: " + lastError);
+        for (int first = 0; first < count; first += perConnection) {
+            List<Reader> group = IntStream.range(first, Math.min(count, first + perConnection))
+                    .mapToObj(i -> new Reader(nodes, i, i % streams))
+                    .toList();
+            readers.addAll(group);
+            if (perConnection == 1) {
+                loop.execute(group.get(0)::connect);
+                closers.add(group.get(0)::close);
+            } else {
+                Http2Connection shared = new Http2Connection(group.stream()
+                        .map(reader -> new Http2Connection.Follower(api.readTarget(reader.stream), reader::onContent))
+                        .toList());
+                Channel channel = HttpConnection.open(loop, nodes.get(0), shared);
+                closers.add(() -> {
+                    var unused = channel.close();
+                });
+            }
+            int required = readers.size() == count ? count : readers.size() - OPENED_TOGETHER;
+            if (!Wait.until(TIMEOUT, 1, () -> opened.get() >= required)) {
+                throw new IOException("only " + opened + " of " + count
+                        + " readers connected; raise ulimit -n or --per-connection; last error: " + lastError);
             }
         }
     }
@@ -76,7 +93,7 @@ final class Readers implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.submit(() -> readers.forEach(Reader::close)).syncUninterruptibly();
+        loop.submit(() -> closers.forEach(Runnable::run)).syncUninterruptibly();
     }
 
     private final class Reader extends HttpConnection {

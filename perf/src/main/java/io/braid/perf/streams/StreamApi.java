@@ -35,8 +35,11 @@ enum StreamApi {
     /** Follows a stream after an event, or from its end if the id is empty. */
     String follow(long stream, String lastEventId) {
         String resume = lastEventId.isEmpty() ? "" : "Last-Event-ID: " + lastEventId + "\r\n";
-        return HttpConnection.request(
-                "GET", readTarget.replace("%", Long.toString(stream)), "Accept: text/event-stream\r\n" + resume, "");
+        return HttpConnection.request("GET", readTarget(stream), "Accept: text/event-stream\r\n" + resume, "");
+    }
+
+    String readTarget(long stream) {
+        return readTarget.replace("%", Long.toString(stream));
     }
 
     private String write(String method, long stream, String headers, String value) {

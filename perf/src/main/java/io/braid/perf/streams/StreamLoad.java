@@ -26,10 +26,12 @@ final class StreamLoad {
     private final StreamServer server;
     private final StreamApi api;
     private final String value;
+    private final int readersPerConnection;
     private final AtomicInteger streams = new AtomicInteger();
     private int producerEpoch;
 
-    StreamLoad(EventLoop loop, StreamServer server, StreamApi api, int valueBytes) {
+    StreamLoad(EventLoop loop, StreamServer server, StreamApi api, int valueBytes, int readersPerConnection) {
+        this.readersPerConnection = readersPerConnection;
         this.loop = loop;
         this.server = server;
         this.api = api;
@@ -77,7 +79,7 @@ final class StreamLoad {
     /** Measures the memory of idle readers of different streams. */
     void idle(ResultLine line, int count) throws IOException, InterruptedException {
         BrokerMemory before = BrokerMemory.of(server.cluster().pids());
-        Readers readers = new Readers(loop, server.addresses(), api, count, count);
+        Readers readers = new Readers(loop, server.addresses(), api, count, count, readersPerConnection);
         try (readers) {
             BrokerMemory.of(server.cluster().pids()).putGrowth(line.put("readers", count), before, count);
         }
@@ -94,7 +96,7 @@ final class StreamLoad {
         long records = (long) rate * seconds;
         boolean replicated = server.cluster().size() > 1;
         String producer = "Producer-Id: perf\r\nProducer-Epoch: " + producerEpoch++ + "\r\nProducer-Seq: ";
-        try (Readers readers = new Readers(loop, server.addresses(), api, readerCount, used);
+        try (Readers readers = new Readers(loop, server.addresses(), api, readerCount, used, readersPerConnection);
                 Writers writers =
                         new Writers(loop, server.addresses(), Math.min(used, replicated ? CLUSTER_WRITERS : WRITERS))) {
             UsageWindow window = UsageWindow.start(

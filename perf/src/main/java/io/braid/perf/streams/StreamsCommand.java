@@ -81,6 +81,12 @@ public final class StreamsCommand extends PerfCommand {
             description = "Total appends per second for readers (default: 2000; 20 for fan-out; 1000 for failover).")
     private Optional<Integer> rate = Optional.empty();
 
+    @Option(
+            names = "--per-connection",
+            paramLabel = "N",
+            description = "Readers per connection for topics and keys. More than one uses HTTP/2.")
+    private int perConnection = 1;
+
     @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
     private int size = 256;
 
@@ -130,6 +136,10 @@ public final class StreamsCommand extends PerfCommand {
                 IntStream.of(connections.orElse(1), streams, rate.orElse(1), size, rounds, seconds)
                         .allMatch(number -> number >= 1),
                 "--connections, --streams, --rate, --size, --rounds and --seconds must be at least 1");
+        require(
+                perConnection == 1
+                        || (perConnection > 1 && List.of("topics", "keys").containsAll(scenarios)),
+                "--per-connection must be at least 1, and applies only to topics and keys");
         require(warmUpSeconds >= 0, "--warm-up must be at least 0, but is " + warmUpSeconds);
         loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
         directory = Files.createTempDirectory("braid-streams");
@@ -157,7 +167,7 @@ public final class StreamsCommand extends PerfCommand {
     private void readers(StreamApi api) throws IOException, InterruptedException {
         int count = connections.orElse(15_000);
         int perSecond = rate.orElse(2000);
-        StreamLoad load = load(braid(1), api).withStreams(count);
+        StreamLoad load = new StreamLoad(loop, braid(1), api, size, perConnection).withStreams(count);
         Measurement few = (line, time) -> load.deliver(line, time, Math.min(count, FEW_READERS), perSecond, NO_VICTIM);
         Measurement many = (line, time) -> load.deliver(line, time, count, perSecond, NO_VICTIM);
         few.run(line("few"), 1); // so that loaded classes are part of the baseline
@@ -270,12 +280,13 @@ public final class StreamsCommand extends PerfCommand {
                 .put("scenario", scenario)
                 .put("case", name)
                 .put("size", size)
+                .put("perConnection", perConnection)
                 .put("heap", heap)
                 .putAll(settings);
     }
 
     private StreamLoad load(StreamServer server, StreamApi api) {
-        return new StreamLoad(loop, server, api, size);
+        return new StreamLoad(loop, server, api, size, 1);
     }
 
     private List<StreamServer> braidAndPeer() throws IOException, InterruptedException {
