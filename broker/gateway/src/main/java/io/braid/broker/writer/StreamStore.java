@@ -70,7 +70,8 @@ public final class StreamStore {
                         topic -> topic.isPresent() ? CompletableFuture.completedFuture(topic) : findLatest(from, name));
     }
 
-    private CompletableFuture<Optional<TopicImage>> findLatest(Sender from, String name) {
+    /** Like {@link #find}, but always catches up with the controller first. */
+    public CompletableFuture<Optional<TopicImage>> findLatest(Sender from, String name) {
         return catchUp.get()
                 .thenComposeAsync(
                         current -> {

@@ -6,9 +6,11 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.reader.SharedReader;
+import io.braid.broker.writer.Sender;
 import io.braid.broker.writer.StreamResult;
 import io.braid.broker.writer.StreamStore;
 import io.braid.image.StreamSettings;
+import io.braid.image.TopicImage;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus.Outcome;
@@ -129,18 +131,30 @@ public final class StreamRoutes {
         Optional<String> lastEventId = call.request().header("last-event-id");
         ReadRequest request = ReadRequest.parse(call.query()::text, lastEventId);
         cluster.authorize(call, AclOperation.READ, topic);
-        CompletableFuture<Response> response = store.find(call.client().sender(), topic)
-                .thenCompose(found -> {
-                    StreamSource source = new StreamSource(
-                            call, store, reader, found.orElseThrow(() -> StreamResponses.missing(topic)));
-                    return source.first(request)
-                            .thenCompose(chunk -> request.mode() == ReadRequest.Mode.EVENTS
-                                    ? CompletableFuture.completedFuture(StreamEvents.open(call, source, request, chunk))
-                                    : new StreamPoll(call, source, request).respond(chunk, longPollMs));
-                });
+        CompletableFuture<Response> response = find(call, topic, request).thenCompose(found -> {
+            StreamSource source =
+                    new StreamSource(call, store, reader, found.orElseThrow(() -> StreamResponses.missing(topic)));
+            return source.first(request)
+                    .thenCompose(chunk -> request.mode() == ReadRequest.Mode.EVENTS
+                            ? CompletableFuture.completedFuture(StreamEvents.open(call, source, request, chunk))
+                            : new StreamPoll(call, source, request).respond(chunk, longPollMs));
+        });
         return request.mode() == ReadRequest.Mode.EVENTS && lastEventId.isPresent()
                 ? response.exceptionally(StreamEvents::retryLater)
                 : response;
+    }
+
+    /** An offset with an unknown topic id may belong to a stream that another node has just re-created. */
+    private CompletableFuture<Optional<TopicImage>> find(Call call, String topic, ReadRequest request) {
+        Sender sender = call.client().sender();
+        return store.find(sender, topic).thenCompose(found -> {
+            boolean otherId = found.isPresent()
+                    && request.offset()
+                            .filter(offset ->
+                                    !offset.topicId().equals(found.get().id()))
+                            .isPresent();
+            return otherId ? store.findLatest(sender, topic) : CompletableFuture.completedFuture(found);
+        });
     }
 
     private CompletableFuture<Response> describe(Call call, String topic) {
