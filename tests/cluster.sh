@@ -10,7 +10,7 @@
 # Environment: DIR, the directory for data and logs (default ./braid-cluster); NODES, the node count (saved in DIR);
 # BASE, the base port (19000): node I uses BASE + 10 * I for Kafka clients, + 1 controller, + 2 Raft, + 3 inter-broker, + 4 admin;
 # SETTINGS, additional space-separated key=value pairs for every node; BRAID, the launcher of another release;
-# STOP_SECONDS, the shutdown timeout per node (60).
+# STOP_SECONDS, the shutdown timeout per node (60); STREAMS=on adds a stream listener on port + 6.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 braid=${BRAID:-$here/../bin/braid}
@@ -30,6 +30,7 @@ launch() {
   local id=$1 voters setting settings=()
   voters=$(for i in $(all_ids); do echo "$i@127.0.0.1:$(port "$i" 1):$(port "$i" 2)"; done | paste -sd, -)
   for setting in ${SETTINGS:-}; do settings+=(--set "$setting"); done
+  [ "${STREAMS:-}" != on ] || settings+=(--set "stream.listener=127.0.0.1:$(port "$id" 6)")
   : > "$dir/$id.out" # discard the ready line of the previous run
   "$braid" start --data "$dir/$id" --set "node.id=$id" --set "controller.quorum.voters=$voters" \
     --set "listeners=PLAINTEXT://127.0.0.1:$(port "$id" 0)" --set "controller.listener=127.0.0.1:$(port "$id" 1)" \
