@@ -13,6 +13,7 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -232,6 +233,21 @@ class ErasureTest {
         assertThat(erasures.objectsWith(List.of("<key>"))).hasSize(1);
         shard.store.delete(List.of(pin));
         erasures.finish();
+    }
+
+    @Test
+    void newLeaderWaitsForAnObjectThatItsPredecessorUploadedLate() throws IOException {
+        start(2, true);
+        records.write(TIERED, "<key>", 1);
+        erasures.eraseKey(TIERED, "<key>", false);
+        erasures.finish();
+        String orphan = shard.leader.remote.keys(0).segment(new ObjectName(0, 1));
+        shard.store.put(orphan, ObjectStore.Content.of("<key>".getBytes(StandardCharsets.UTF_8)));
+
+        shard.elect(shard.replicas.get(1));
+        erasures.finish();
+
+        assertThat(erasures.objectsWith(List.of("<key>"))).isEmpty();
     }
 
     @Test

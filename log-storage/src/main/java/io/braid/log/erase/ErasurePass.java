@@ -49,6 +49,7 @@ final class ErasurePass {
     private long fenceLsn = -1;
     private boolean surveyed;
     private boolean verified;
+    private boolean sawAllUploads;
     private long retryMs;
     private long backoffMs = MIN_RETRY_MS;
     private long searchedFileBytes;
@@ -63,6 +64,11 @@ final class ErasurePass {
 
     boolean isVerified() {
         return verified;
+    }
+
+    /** Returns whether this replica was the leader, or had no archive, at the last search. */
+    boolean sawAllUploads() {
+        return sawAllUploads;
     }
 
     ErasureProgress progress() {
@@ -110,6 +116,7 @@ final class ErasurePass {
         }
         log.sealBelow(fenceLsn);
         boolean settled = log.isSettled();
+        sawAllUploads = log.archive().leads() || !log.archive().isEnabled();
         CompactionView view = log.view();
         List<Segment> unknown = unknownSegments(view, nowMs);
         progress = describe(unknown);

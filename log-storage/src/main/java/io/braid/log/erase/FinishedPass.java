@@ -17,16 +17,22 @@ import java.util.stream.Collectors;
  * wait for all objects that have been replaced since, and frequent restarts would then prevent its completion.
  *
  * @param replaced the stored objects that the catalog did not name at that time, and that may still exist
- * @param sweptMs the time at which none of these objects was left, or -1
+ * @param sweptMs the time at which none of these objects was left, or else {@link #UNSWEPT} or {@link #UNLISTED}
  */
 record FinishedPass(long afterId, long throughId, long completedMs, Set<ObjectName> replaced, long sweptMs) {
+    static final long UNSWEPT = -1;
+
+    /** Marks a follower's pass, which proves nothing about the store: its leader may have been uploading erased data. */
+    static final long UNLISTED = -2;
+
     private static final String FILE = "erased";
     private static final int NUMBERS = 3;
 
     /** Returns the pass after a listing has found these objects outside the catalog. */
     FinishedPass retaining(Set<ObjectName> stored, long nowMs) {
         Set<ObjectName> left = replaced.stream().filter(stored::contains).collect(Collectors.toSet());
-        return new FinishedPass(afterId, throughId, completedMs, left, sweptMs < 0 && left.isEmpty() ? nowMs : sweptMs);
+        return new FinishedPass(
+                afterId, throughId, completedMs, left, sweptMs == UNSWEPT && left.isEmpty() ? nowMs : sweptMs);
     }
 
     /** Returns the passes of a log. A corrupt file only causes another search. Blocks. */

@@ -109,7 +109,9 @@ public final class LogErasure {
             (pass.isVerified() ? Optional.of(finish(pass, nowMs)) : pass.poll(policy, behind, nowMs))
                     .ifPresent(tasks::add);
         }
-        if (nowMs >= nextListingMs && log.archive().leads() && finished.stream().anyMatch(pass -> pass.sweptMs() < 0)) {
+        if (nowMs >= nextListingMs
+                && log.archive().leads()
+                && finished.stream().anyMatch(pass -> pass.sweptMs() == FinishedPass.UNSWEPT)) {
             nextListingMs = nowMs
                     + Math.min(
                             MAX_LISTING_INTERVAL_MS,
@@ -125,6 +127,8 @@ public final class LogErasure {
     private void dropObsolete(NavigableSet<Long> ids) {
         finished.removeIf(pass ->
                 ids.subSet(pass.afterId(), false, pass.throughId(), true).isEmpty());
+        finished.removeIf(
+                pass -> pass.sweptMs() == FinishedPass.UNLISTED && log.archive().leads());
         passes.removeIf(
                 pass -> ids.subSet(pass.afterId, false, pass.throughId, true).isEmpty()
                         || (truncatedLsn != Long.MAX_VALUE && pass.isInvalidatedBy(truncatedLsn)));
@@ -206,9 +210,10 @@ public final class LogErasure {
     private Task finish(ErasurePass pass, long nowMs) {
         RemoteWaits.Operation<Set<ObjectName>> listing = log.archive().objectsOutsideCatalog();
         return unused -> {
-            Set<ObjectName> replaced = listing.run();
-            finished.add(
-                    new FinishedPass(pass.afterId, pass.throughId, nowMs, replaced, replaced.isEmpty() ? nowMs : -1));
+            Set<ObjectName> replaced = pass.sawAllUploads() ? listing.run() : Set.of();
+            long sweptMs = pass.sawAllUploads() ? FinishedPass.UNSWEPT : FinishedPass.UNLISTED;
+            finished.add(new FinishedPass(pass.afterId, pass.throughId, nowMs, replaced, sweptMs)
+                    .retaining(replaced, nowMs));
             passes.remove(pass);
             return true;
         };

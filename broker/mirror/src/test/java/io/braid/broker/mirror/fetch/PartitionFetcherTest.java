@@ -218,6 +218,19 @@ class PartitionFetcherTest {
                 .isEqualTo(50);
     }
 
+    @Test
+    void erasedRecordsStopNeitherALaggingCopyNorItsComparisonWithAnUnerasedReplica() {
+        start(PLAIN, BRAID, stored(0));
+        nowMs += 2 * HOUR_MS;
+        ByteBuffer erased = batch(5, "a", 10, 12);
+
+        assertThat(CopyFault.of(commit(fetch(erased, 20)).copy().fault())).isEqualTo(CopyFault.NONE);
+        assertThat(LastBatch.at(erased, 0).contradictedBy(batch(5, "a", 10, 11, 12), 13, false))
+                .isFalse();
+        assertThat(LastBatch.at(erased, 0).contradictedBy(batch(6, "a", 10, 11, 12), 13, false))
+                .isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"2, 10, false", "0, 15, false", "2, 15, true"})
     void gapStopsOnlyACopyThatLaggedLongerThanTombstonesLast(int hours, long nextOffset, boolean stops) {
