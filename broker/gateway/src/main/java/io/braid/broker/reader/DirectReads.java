@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Fetches existing records for one reader. Owned by the event loop, where its futures complete. */
 record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, TopicImage topic) {
-    private static final int RETRY_MS = 100;
+    private static final int FIRST_RETRY_MS = 20;
+    /** Keeps thousands of readers from occupying a node while their leader is missing. */
+    private static final int LAST_RETRY_MS = 500;
+
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
     private static final long LATEST = -1;
@@ -29,31 +32,33 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
 
     /** @param pages omits the partitions that are temporarily unavailable */
     record Round(List<Page> pages, int throttleMs) {
-        /** Returns the time to wait before the next round. */
-        int pauseMs() {
-            return Math.max(throttleMs, pages.isEmpty() ? RETRY_MS : 0);
+        /** Returns the time to wait before the next round, given the previous pause. */
+        int pauseMs(int lastMs) {
+            return Math.max(throttleMs, pages.isEmpty() ? Math.min(LAST_RETRY_MS, FIRST_RETRY_MS + 3 * lastMs) : 0);
         }
     }
 
     /** Reads one partition, and retries until a deadline on the monotonic clock. */
-    CompletableFuture<Page> read(int partition, long offset, int maxBytes, long deadlineMs) {
+    CompletableFuture<Page> read(int partition, long offset, int maxBytes, long deadlineMs, int lastPauseMs) {
         NodeRuntime runtime = reader.services().metadata().runtime();
         return fetch(Map.of(partition, offset), maxBytes).thenCompose(round -> {
             if (!round.pages().isEmpty()) {
                 Page page = round.pages().get(0);
                 return page.overtaken() && !page.atEnd()
-                        ? read(partition, page.from(), maxBytes, deadlineMs).thenApply(rest -> rest.requestedAt(offset))
+                        ? read(partition, page.from(), maxBytes, deadlineMs, 0)
+                                .thenApply(rest -> rest.requestedAt(offset))
                         : CompletableFuture.completedFuture(page);
             }
-            if (runtime.monotonicMs() + round.pauseMs() > deadlineMs) {
+            int pauseMs = round.pauseMs(lastPauseMs);
+            if (runtime.monotonicMs() + pauseMs > deadlineMs) {
                 throw round.throttleMs() > 0
                         ? Errors.THROTTLING_QUOTA_EXCEEDED.exception(
                                 "you have exceeded your consumer_byte_rate quota; retry later")
                         : Errors.REQUEST_TIMED_OUT.exception(
                                 "partition " + partition + " of " + topic.name() + " is unavailable; retry later");
             }
-            return CompletableFuture.runAsync(() -> {}, runtime.delayed(round.pauseMs(), TimeUnit.MILLISECONDS, loop))
-                    .thenCompose(waited -> read(partition, offset, maxBytes, deadlineMs));
+            return CompletableFuture.runAsync(() -> {}, runtime.delayed(pauseMs, TimeUnit.MILLISECONDS, loop))
+                    .thenCompose(waited -> read(partition, offset, maxBytes, deadlineMs, pauseMs));
         });
     }
 

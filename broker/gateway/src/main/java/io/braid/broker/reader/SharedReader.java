@@ -66,7 +66,7 @@ public final class SharedReader implements AutoCloseable {
     public CompletableFuture<Page> read(
             Caller caller, EventExecutor loop, TopicImage topic, int partition, long offset, int maxBytes) {
         return new DirectReads(this, caller, loop, topic)
-                .read(partition, offset, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS);
+                .read(partition, offset, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS, 0);
     }
 
     /**

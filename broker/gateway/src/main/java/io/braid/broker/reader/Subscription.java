@@ -53,6 +53,7 @@ public final class Subscription implements AutoCloseable {
     private long chargedBytes;
     private boolean fetching;
     private int rounds;
+    private int pauseMs;
     private Throwable failure;
 
     private CompletableFuture<Optional<Page>> waiter;
@@ -269,7 +270,8 @@ public final class Subscription implements AutoCloseable {
                 behind.set(index, !tails[index].tryJoin(page.next(), page.atEnd()));
             }
         }
-        fetching = round.pauseMs() > 0;
+        pauseMs = round.pauseMs(pauseMs);
+        fetching = pauseMs > 0;
         if (fetching) {
             var unused = reads.loop()
                     .schedule(
@@ -277,7 +279,7 @@ public final class Subscription implements AutoCloseable {
                                 fetching = false;
                                 advance();
                             },
-                            round.pauseMs(),
+                            pauseMs,
                             TimeUnit.MILLISECONDS);
         }
         advance();

@@ -1,5 +1,7 @@
 package io.braid.broker.http;
 
+import io.braid.broker.reader.Fetched;
+
 /** The fixed limits of the HTTP listener. */
 public final class HttpLimits {
     public static final int MAX_LINE_BYTES = 8 << 10;
@@ -22,7 +24,7 @@ public final class HttpLimits {
     public static final int MAX_PAGE_BYTES = 4 << 20;
 
     /** The limit for a returned batch or record. For a larger one, only the size is reported. */
-    public static final int MAX_RECORD_BYTES = 8 << 20;
+    public static final int MAX_RECORD_BYTES = Fetched.MAX_BYTES;
 
     /** The limit for log bytes that one read scans for matching records. */
     public static final int MAX_SCAN_BYTES = 64 << 20;

@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
+import io.braid.broker.reader.Fetched;
 import io.braid.broker.writer.Sender;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
@@ -16,7 +17,6 @@ import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
-import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
 import java.util.List;
@@ -272,11 +272,7 @@ public final class Client implements RequestSender, AutoCloseable {
 
     private static void release(ApiMessage response) {
         if (response instanceof FetchResponseData fetched) {
-            fetched.responses().forEach(topic -> topic.partitions().forEach(partition -> {
-                if (partition.records() instanceof FetchedRecords records) {
-                    records.release();
-                }
-            }));
+            Fetched.release(fetched);
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
@@ -65,8 +66,13 @@ final class RecordReading {
         this.page = new RecordPage(query);
     }
 
-    /** Fetches immediately if the query has offsets, because the response also reveals the range of each partition. */
-    CompletableFuture<Response> read() {
+    /**
+     * Fetches immediately if the query has offsets, because the response also reveals the range of each partition.
+     *
+     * @param firstFetches limits the fetches whose records are not yet charged to a request
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the nested future outlasts the first fetch's turn
+    CompletableFuture<Response> read(ConcurrencyLimiter firstFetches) {
         RecordQuery.Start start = query.start();
         boolean hasOffsets =
                 switch (start.kind()) {
@@ -79,11 +85,22 @@ final class RecordReading {
         Map<Integer, Long> from = new TreeMap<>();
         query.partitions()
                 .forEach(partition -> from.put(partition, start.positions().getOrDefault(partition, start.number())));
-        Supplier<CompletableFuture<Response>> first =
-                () -> source.fetchOnLoop(from, Math.min(query.maxBytes(), FIRST_BYTES), all -> onFirstFetch(from, all));
-        return isOnLoop()
-                ? first.get()
-                : CompletableFuture.completedFuture(first).thenComposeAsync(Supplier::get, source.eventLoop());
+        Executor loop = task -> {
+            if (isOnLoop()) {
+                task.run();
+            } else {
+                source.eventLoop().execute(task);
+            }
+        };
+        CompletableFuture<CompletableFuture<Response>> started =
+                firstFetches.submit(call.holder(), () -> CompletableFuture.completedFuture(from)
+                        .thenComposeAsync(
+                                offsets -> source.fetchOnLoop(
+                                        offsets,
+                                        Math.min(query.maxBytes(), FIRST_BYTES),
+                                        all -> onFirstFetch(offsets, all)),
+                                loop));
+        return started.thenCompose(response -> response);
     }
 
     private CompletableFuture<Response> onFirstFetch(Map<Integer, Long> from, List<Fetched> all) {

@@ -35,11 +35,14 @@ public final class RecordRoutes {
     /** The limit for concurrent reads, each of which may use several MiB. */
     private static final int MAX_CONCURRENT_READS = 4;
 
+    private static final int MAX_FIRST_FETCHES = 32;
+
     private final Cluster cluster;
     private final RecordSchemas schemas;
     private final SharedReader reader;
     private final SharedWriter writer;
     private final ConcurrencyLimiter readings = new ConcurrencyLimiter(MAX_CONCURRENT_READS);
+    private final ConcurrencyLimiter firstFetches = new ConcurrencyLimiter(MAX_FIRST_FETCHES);
     private final RecordBodies bodies;
 
     public RecordRoutes(Cluster cluster, RecordSchemas schemas, SharedReader reader, SharedWriter writer) {
@@ -107,7 +110,7 @@ public final class RecordRoutes {
                     return query.scans()
                             ? readings.submit(call.holder(), () -> call.client()
                                     .offLoop(() -> ScanReading.read(scanSource(call, topic, query), query, decoder)))
-                            : new RecordReading(call, readings, source, query, decoder).read();
+                            : new RecordReading(call, readings, source, query, decoder).read(firstFetches);
                 });
     }
 

@@ -200,14 +200,13 @@ public final class RecordSource {
     }
 
     /** Fetches once without waiting. Continues on the event loop only if the records are cheap to decode. */
-    <T> CompletableFuture<T> fetchOnLoop(
-            Map<Integer, Long> positions, int maxBytes, Function<List<Fetched>, CompletableFuture<T>> then) {
+    <T> CompletableFuture<T> fetchOnLoop(Map<Integer, Long> positions, int maxBytes, Function<List<Fetched>, T> then) {
         return client.requestOnLoop(request(positions, maxBytes, 0), FETCH_VERSION)
                 .thenCompose(message -> {
                     FetchResponseData response = (FetchResponseData) message;
                     return Fetched.isCheap(response)
-                            ? then.apply(copy(response))
-                            : client.offLoop(() -> then.apply(copy(response)));
+                            ? CompletableFuture.completedFuture(then.apply(copy(response)))
+                            : CompletableFuture.supplyAsync(() -> then.apply(copy(response)), client.executor());
                 });
     }
 

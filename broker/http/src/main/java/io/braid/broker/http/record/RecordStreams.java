@@ -13,9 +13,11 @@ import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -155,6 +157,18 @@ record RecordStreams(
         return keys.feed(byOffset).thenCompose(indexed -> {
             if (indexed.isPresent()) {
                 return CompletableFuture.completedFuture(indexed.get());
+            }
+            RecordQuery.Start start = query.start();
+            if (forApplications
+                    && start.kind() == RecordQuery.StartKind.POSITIONS
+                    && !start.fromSource()
+                    && !query.scans()) {
+                // The subscription reports a position outside the log, so a reconnect needs no lookup.
+                Map<Integer, Long> from = new TreeMap<>();
+                query.partitions()
+                        .forEach(partition ->
+                                from.put(partition, start.positions().getOrDefault(partition, 0L)));
+                return CompletableFuture.completedFuture(byOffset.open(from, Set.of()));
             }
             return query.scans()
                     ? readings.submit(

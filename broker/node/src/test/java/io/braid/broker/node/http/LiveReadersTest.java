@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -201,6 +204,46 @@ class LiveReadersTest {
         for (Events reader : List.of(fast, slow, overtaken)) {
             assertThat(reader.next(1)).containsExactly("last");
         }
+    }
+
+    @Test
+    void positionBeyondTheEndIsReported() throws Exception {
+        write("short", "k", "old");
+        Events reader = new Events("short", "lastEventId=0:9");
+        assertThat(reader.next(1)).containsExactly("LOG_TRUNCATED");
+        write("short", "k", "new");
+        assertThat(reader.next(1)).containsExactly("new");
+    }
+
+    @Test
+    void everyCopyOfASharedRecordCountsTowardTheQuota() throws Exception {
+        write("metered", "k", "first");
+        List<Events> readers = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            readers.add(new Events("metered", ""));
+            assertThat(readers.get(i).next(1)).containsExactly("first");
+        }
+        String value = "x".repeat(50_000);
+        setByteRate(100_000.0);
+        try {
+            long startNs = System.nanoTime();
+            write("metered", "k", value);
+            for (Events reader : readers) {
+                assertThat(reader.next(1).equals(List.of(value))).isTrue();
+            }
+            // One copy would need no wait.
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(Duration.ofSeconds(2));
+        } finally {
+            setByteRate(null);
+        }
+    }
+
+    private void setByteRate(Double rate) throws Exception {
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "http")),
+                        List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", rate)))))
+                .all()
+                .get();
     }
 
     @Test
