@@ -442,6 +442,24 @@ groups:
           summary: '{{ $labels.instance }} is over an hour late in erasing deleted records from the object store.'
           runbook: docs/guides/troubleshoot.md#braiderasureoverdue
 
+      - alert: BraidErasureMissedDeadline
+        expr: braid_erasures_overdue > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: An erasure has missed its deadline.
+          runbook: docs/guides/troubleshoot.md#braiderasuremisseddeadline
+
+      - alert: BraidErasureTooSlow
+        expr: braid_erasures_too_slow > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The rewrite rate cannot meet the deadline of an erasure.
+          runbook: docs/guides/troubleshoot.md#braiderasuretooslow
+
       - alert: BraidBackupOverdue
         expr: braid_backup_age_seconds > 2 * (braid_backup_interval_seconds > 0) + 600
         for: 5m

@@ -242,6 +242,25 @@ tests:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: a has missed at least two restore points., runbook: docs/guides/troubleshoot.md#braidbackupoverdue}
 
+  - name: late erasures fire
+    interval: 1m
+    input_series:
+      - {series: 'braid_erasures_overdue{instance="a"}', values: 0x9 1x9}
+      - {series: 'braid_erasures_too_slow{instance="a"}', values: 0x9 1x9}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: BraidErasureMissedDeadline, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidErasureMissedDeadline
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: An erasure has missed its deadline., runbook: docs/guides/troubleshoot.md#braiderasuremisseddeadline}
+      - {eval_time: 9m, alertname: BraidErasureTooSlow, exp_alerts: []}
+      - eval_time: 18m
+        alertname: BraidErasureTooSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: The rewrite rate cannot meet the deadline of an erasure., runbook: docs/guides/troubleshoot.md#braiderasuretooslow}
+
   - name: a security gap fires until it is closed
     interval: 1m
     input_series:

@@ -10,6 +10,8 @@ import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.FailedCommand;
 import io.braid.cli.console.OutputClosedException;
 import io.braid.cli.consume.ConsumeCommand;
+import io.braid.cli.erase.EraseCommand;
+import io.braid.cli.erase.ErasuresCommand;
 import io.braid.cli.features.FeaturesCommand;
 import io.braid.cli.groups.GroupsCommand;
 import io.braid.cli.health.HealthCommand;
@@ -153,6 +155,8 @@ final class BraidCommand {
         commands.put("mirror", () -> MirrorCommand.class);
         commands.put("backup", () -> BackupCommand.class);
         commands.put("restore", RestoreCommand::new);
+        commands.put("erase", EraseCommand::new);
+        commands.put("erasures", ErasuresCommand::new);
         commands.put("produce", ProduceCommand::new);
         commands.put("consume", ConsumeCommand::new);
         commands.put("health", HealthCommand::new);

@@ -22,14 +22,15 @@ import org.apache.kafka.common.protocol.Errors;
 /** Decides the changes of erasures and their receipts. */
 public final class ErasureDecisions {
     public static final int MAX_KEYS = 100_000;
+    public static final int MAX_KEY_BYTES = 1 << 20;
     public static final int MAX_UNFINISHED = 20_000;
     public static final int MAX_RECEIPTS = 10_000;
     public static final int MAX_STANDBYS = 64;
 
-    /** The limit for all erasures, which holds about 1.8 million keys. */
+    /** The limit for all erasures, which holds about 800,000 keys. */
     public static final long MAX_BYTES = 64 << 20;
 
-    static final int TOPICS_PER_COMMAND = 5_000;
+    public static final int TOPICS_PER_COMMAND = 5_000;
 
     private ErasureDecisions() {}
 
@@ -40,6 +41,7 @@ public final class ErasureDecisions {
             return Decision.unchanged(CommandResult.failed(
                     Errors.INVALID_UPDATE_VERSION, "the erasure has changed meanwhile; see braid erasures"));
         }
+        boolean advances = next.isActive() && !command.previous().equals(Optional.of(next.state()));
         boolean starts = next.isActive() && stored.filter(Erasure::isActive).isEmpty();
         Optional<String> problem = (stored.isEmpty() ? checkBudget(next, image.erasures()) : Optional.<String>empty())
                 .or(() -> starts ? checkStart(next, image) : Optional.empty());
@@ -52,7 +54,7 @@ public final class ErasureDecisions {
         doomed.forEach(id -> records.add(new MetadataRecord.TopicDeleted(id)));
         records.addAll(MirrorDecisions.afterDeleting(Set.copyOf(doomed), image));
         if (doomed.size() < TOPICS_PER_COMMAND) {
-            records.add(new MetadataRecord.ErasureChanged(starts ? started(next, index) : next));
+            records.add(new MetadataRecord.ErasureChanged(advances ? started(next, index) : next));
         }
         return new Decision(records, CommandResult.done(doomed.size()));
     }
@@ -101,8 +103,16 @@ public final class ErasureDecisions {
                         + " is running; wait for it, or run braid topics restores --cancel " + restore.name());
             }
         }
-        boolean copied = erasure.origin().equals(Erasure.Origin.LOCAL)
-                && image.hasTopicWithShape(scope, topic -> topic.isMirrored() && !topic.isOrphanedCopy());
+        if (!erasure.origin().equals(Erasure.Origin.LOCAL)) {
+            return Optional.empty();
+        }
+        if (!erasure.erasesTopics()
+                && image.topic(scope.name())
+                        .filter(topic -> erasure.target(topic.id()).isEmpty())
+                        .isPresent()) {
+            return Optional.of(scope.describe() + " was created during the request; try again");
+        }
+        boolean copied = image.hasTopicWithShape(scope, topic -> topic.isMirrored() && !topic.isOrphanedCopy());
         return copied
                 ? Optional.of("a mirror link copies " + scope.describe()
                         + "; erase at the link's source, or promote the copy first")
@@ -144,7 +154,6 @@ public final class ErasureDecisions {
                         .allMatch(standby -> !standby.copies(erasure) || erasure.hasEnded(standby.location()));
     }
 
-    /** A link that was created again replaces its predecessor. */
     static Decision alter(Standby standby, ClusterImage image) {
         List<Standby> standbys = new ArrayList<>(image.erasures().standbys());
         standbys.removeIf(other -> other.location().equals(standby.location()));

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
  * <p>An erasure of topics starts at a version in which they are all deleted. It covers every earlier topic in its scope,
  * so it needs no topic ids, even for topics that were deleted long ago.
  *
- * @param version the metadata version in which the erasure started, or 0 while it waits
+ * @param version the metadata version in which the erasure last entered STARTING or RUNNING, or 0
  * @param keys empty for topics, and once the erasure is complete
  * @param steps the receipt
  */
@@ -63,6 +63,14 @@ public record Erasure(
      */
     public record Origin(Uuid linkId, long sourceVersion, long startMs, boolean restored) {
         public static final Origin LOCAL = new Origin(Uuid.ZERO_UUID, 0, 0, false);
+
+        public Origin startingAt(long timeMs) {
+            return new Origin(linkId, sourceVersion, timeMs, restored);
+        }
+
+        public Origin withRestored(boolean now) {
+            return new Origin(linkId, sourceVersion, startMs, now);
+        }
 
         public boolean isLink() {
             return !linkId.equals(Uuid.ZERO_UUID);
@@ -150,7 +158,8 @@ public record Erasure(
         if (direct && !erasesTopics()) {
             return timestampMs < requestedMs() || isBeforeEnd(headers);
         }
-        return (direct || (first != null && scope().contains(first))) && timestampMs < requestedMs() + LETTER_SLACK_MS;
+        return (direct || (first != null && scope().contains(first)))
+                && timestampMs < Math.max(requestedMs(), origin.startMs()) + LETTER_SLACK_MS;
     }
 
     private boolean isBeforeEnd(UnaryOperator<String> headers) {
@@ -192,16 +201,30 @@ public record Erasure(
         Stream.concat(steps.stream(), changed.stream()).forEach(step -> merged.put(step.location(), step));
         List<ErasureStep> all = List.copyOf(merged.values());
         return complete
-                ? new Erasure(request, origin, State.COMPLETE, version, ErasedKeys.NONE, List.of(), all)
+                ? new Erasure(request, origin, State.COMPLETE, version, ErasedKeys.NONE, keyTopics(), all)
                 : new Erasure(request, origin, state, version, keys, targets, all);
     }
 
-    /** Returns the estimated heap usage. */
+    /** Keeps the id of a link's copy, so that the link notices when it has copied the topic again. */
+    private List<ErasureTarget> keyTopics() {
+        return targets.stream()
+                .filter(target -> origin.isLink() && target.kind() == ErasureTarget.Kind.KEYS)
+                .map(target -> target.withEnds(List.of()))
+                .toList();
+    }
+
+    /** Returns the erasure without its hashes and targets, for clients. */
+    public Erasure receipt() {
+        return new Erasure(request, origin, state, version, ErasedKeys.NONE, List.of(), steps);
+    }
+
+    /** Returns the estimated heap usage, including the brokers' index of the keys. */
     public long bytes() {
         return 400L
                 + scope().name().length()
                 + request.user().length()
-                + 36L * (keys.hashes().size() + steps.size())
+                + 80L * keys.hashes().size()
+                + 36L * steps.size()
                 + targets.stream()
                         .mapToLong(target -> 150L
                                 + target.name().length()

@@ -3,6 +3,11 @@ package io.braid.image;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -11,6 +16,7 @@ import org.apache.kafka.common.Uuid;
  * @param ends for each partition, the offset from which records are unaffected; sorted, and without empty partitions
  */
 public record ErasureTarget(Kind kind, String name, Uuid topicId, List<End> ends) {
+    private static final String ACCEPTS_LETTERS = "errors.deadletterqueue.group.enable";
     private static final Comparator<End> BY_PARTITION = Comparator.comparingInt(End::partition);
 
     /** The order is persisted. */
@@ -30,6 +36,38 @@ public record ErasureTarget(Kind kind, String name, Uuid topicId, List<End> ends
                 .filter(end -> end.offset() > 0)
                 .sorted(BY_PARTITION)
                 .toList();
+    }
+
+    /** Returns a target with all records of a topic. */
+    public static ErasureTarget entire(Kind kind, TopicImage topic) {
+        return new ErasureTarget(
+                kind,
+                topic.name(),
+                topic.id(),
+                IntStream.range(0, topic.partitionCount())
+                        .mapToObj(partition -> new End(partition, Long.MAX_VALUE))
+                        .toList());
+    }
+
+    /** Returns the topics that accept dead letters or that a group names for them, in name order. */
+    public static List<TopicImage> deadLetterTopics(ClusterImage image) {
+        Predicate<Configs> accepts = configs ->
+                Boolean.parseBoolean(configs.getOrDefault(ACCEPTS_LETTERS, "").trim());
+        Map<String, TopicImage> found = new TreeMap<>();
+        Consumer<TopicImage> add = topic -> found.put(topic.name(), topic);
+        image.topicsWithShape(topic -> accepts.test(topic.configs())).forEach(add);
+        image.prefixRules().outermostPrefixes(accepts).forEach(prefix -> image.topicsWithPrefix(prefix)
+                .forEach(add));
+        image.forEachConfig(config -> {
+            if (config.type() == ClusterImage.GROUP_RESOURCE) {
+                image.topic(DeadLetterOwner.topicIn(config.configs())).ifPresent(add);
+            }
+        });
+        return found.values().stream().filter(TopicImage::storesUserRecords).toList();
+    }
+
+    public ErasureTarget withEnds(List<End> newEnds) {
+        return new ErasureTarget(kind, name, topicId, newEnds);
     }
 
     /** Returns 0 for an unaffected partition. */

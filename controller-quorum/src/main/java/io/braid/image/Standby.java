@@ -10,6 +10,8 @@ import org.apache.kafka.common.Uuid;
  * @param location the name on receipts
  */
 public record Standby(Uuid linkId, String location, List<TopicScope> scopes) {
+    public static final String LOCATION_PREFIX = "standby ";
+
     public Standby {
         scopes = List.copyOf(scopes);
     }

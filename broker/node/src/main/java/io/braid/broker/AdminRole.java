@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.admin.AdminHandlers;
 import io.braid.broker.admin.InitProducerIdHandler;
+import io.braid.broker.archive.erasure.ErasureService;
 import io.braid.broker.archive.online.RestoreIssues;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.component.Component;
@@ -89,6 +90,7 @@ final class AdminRole implements Component {
                                         new SecurityGaps(node.config(), metadata::image, node.runtime()::wallMs)
                                                 .issues(),
                                         ViewIssues.of(metadata.image()),
+                                        ErasureService.issues(metadata.image()),
                                         RestoreIssues.of(metadata.image(), node.id()))
                                 .flatMap(List::stream)
                                 .toList(),

@@ -2,6 +2,8 @@ package io.braid.broker;
 
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.archive.backup.Backups;
+import io.braid.broker.archive.erasure.ErasureNode;
+import io.braid.broker.archive.erasure.ErasureService;
 import io.braid.broker.archive.online.OnlineRestores;
 import io.braid.broker.archive.online.RestoreNode;
 import io.braid.broker.archive.status.LocalStorage;
@@ -90,7 +92,7 @@ record BrokerComponents(
         KeyIndexer keys = list.add(
                 new KeyIndexer(node.shards(), metadata::image, node.topicSettings(), BatchDecompressor::readCopy));
         node.metrics().state().bindKeyIndexes(keys::totals);
-        list.add(new LocalErasures(
+        LocalErasures erasures = list.add(new LocalErasures(
                 node.id(),
                 node.runtime(),
                 metadata::image,
@@ -122,7 +124,8 @@ record BrokerComponents(
         // Watches and background work, which end while the listeners can still send their responses.
         list.add(new AdminRole(node, coordinators, data.quotas(), moves));
         addBackups(node, resources, coordinators.groups(), list);
-        addMirroring(node, coordinators.groups(), queues, list);
+        Mirroring mirroring = addMirroring(node, coordinators.groups(), queues, list);
+        addErasures(node, resources.archive(), erasures, mirroring, list);
         addMaintenance(node, list);
 
         HandlerTable handlers = list.clientHandlers(ApiDescriptors.guard(node.authorizer()));
@@ -253,7 +256,7 @@ record BrokerComponents(
                 node.authorizer()));
     }
 
-    private static void addMirroring(BrokerContext node, GroupCoordinator groups, QueueRole queues, Lifecycle list)
+    private static Mirroring addMirroring(BrokerContext node, GroupCoordinator groups, QueueRole queues, Lifecycle list)
             throws IOException {
         PermittedLogins linkLogins = new EncryptedLogins(
                 PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS)),
@@ -272,6 +275,19 @@ record BrokerComponents(
                         node.pools().background()),
                 node.memory().bytes(MemoryShare.MIRROR_FETCHES)));
         list.add(new MirrorSampler(node.metadata(), mirroring, node.metrics().mirrors()));
+        return mirroring;
+    }
+
+    private static void addErasures(
+            BrokerContext node, ArchiveRole archive, LocalErasures local, Mirroring mirroring, Lifecycle list) {
+        ErasureService service = list.add(new ErasureService(
+                new ErasureNode(
+                        node.config(), node.metadata(), archive.fenced().map(store -> store), mirroring::ranges),
+                local,
+                node.peers(),
+                node.authorizer(),
+                node.pools().background()));
+        node.metrics().state().bindReceipts(service::unfinished, service::overdue, service::tooSlow);
     }
 
     private static void addMaintenance(BrokerContext node, Lifecycle list) {

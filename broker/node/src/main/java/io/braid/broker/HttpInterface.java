@@ -26,6 +26,7 @@ import io.braid.broker.http.api.Router;
 import io.braid.broker.http.api.TimeRoute;
 import io.braid.broker.http.cluster.BalancerRoutes;
 import io.braid.broker.http.cluster.ClusterRoutes;
+import io.braid.broker.http.cluster.ErasureRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.http.durable.StreamRoutes;
 import io.braid.broker.http.group.GroupRoutes;
@@ -149,6 +150,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
         routes.addAll(new MirrorRoutes(cluster).routes());
         routes.addAll(new BalancerRoutes(cluster).routes());
         routes.addAll(new StorageRoutes(cluster).routes());
+        routes.addAll(new ErasureRoutes(cluster).routes());
         routes.addAll(new AclRoutes(cluster, aclsEnabled).routes());
         routes.addAll(new UserRoutes(cluster).routes());
         routes.addAll(new QuotaRoutes(cluster, storedBytes).routes());

@@ -1,7 +1,9 @@
 package io.braid.cli.backup;
 
 import io.braid.broker.archive.backup.SecondStore;
+import io.braid.broker.archive.point.CopyReports;
 import io.braid.broker.archive.point.Damage;
+import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.archive.point.PointCopy;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
@@ -12,6 +14,7 @@ import io.braid.broker.config.StoreUrl;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +86,8 @@ final class CopyCommand extends ConsoleCommand {
             ids.removeAll(SecondStore.tooOld(index, retention, nowMs));
         }
         Collections.reverse(ids);
+        new ErasureLedger(points.store(), selected.clusterId()).copyTo(target);
+        boolean reported = report(points.store(), second, ids);
         copy(new RestorePoints(NodeRuntime.SYSTEM, points.store(), selected.clusterId()), ids, target);
         if (expire) {
             second.expire(retention, nowMs).stream()
@@ -92,6 +98,26 @@ final class CopyCommand extends ConsoleCommand {
             PointIndex.list(target, selected.clusterId())
                     .holds()
                     .forEach(hold -> console.line("held point=" + hold.point().name() + " hold=" + hold.name()));
+        }
+        if (reported) {
+            report(points.store(), second, List.of());
+        }
+    }
+
+    /** Reports the oldest point that the second store has or will receive. A read-only source must not stop the backup. */
+    private boolean report(ObjectStore source, SecondStore second, List<PointId> planned) throws IOException {
+        long oldestMs = Stream.concat(
+                        planned.stream(), PointIndex.list(second.store(), second.clusterId()).all().stream())
+                .mapToLong(PointId::timeMs)
+                .min()
+                .orElse(0);
+        try {
+            new CopyReports(source, second.clusterId()).save(second.store().toString(), oldestMs);
+            return true;
+        } catch (StoreException e) {
+            console.error("warning: erasures cannot track this second store: " + e.getMessage() + "; allow writes to "
+                    + second.clusterId() + "/backups/copies/ in the source");
+            return false;
         }
     }
 

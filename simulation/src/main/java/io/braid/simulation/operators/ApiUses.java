@@ -15,7 +15,7 @@ final class ApiUses {
             Map.entry("archive", "UploadShards CreateBackup HoldBackup StartRestore EndRestore"),
             Map.entry("conditions", "Produce InitProducerId"),
             Map.entry("groups", "JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat DeleteGroups"),
-            Map.entry("mirroring", "AlterMirror CreateAcls DeleteAcls"),
+            Map.entry("mirroring", "AlterMirror CreateAcls DeleteAcls SyncErasures"),
             Map.entry("moves", "SubmitCommand"),
             Map.entry("offsets", "AddOffsetsToTxn TxnOffsetCommit OffsetCommit OffsetDelete"),
             Map.entry(
@@ -42,6 +42,8 @@ final class ApiUses {
             "AlterConfigs AlterPartitionReassignments DeleteTopicsByPrefix",
             "it carries HTTP requests, which are not simulated",
             "SchemaRegistry",
+            "the oracles expect every acknowledged record",
+            "Erase AlterErasures",
             "a forced abort breaks the atomicity that the oracles check",
             "WriteTxnMarkers",
             "no client has a SCRAM user or a metrics subscription",

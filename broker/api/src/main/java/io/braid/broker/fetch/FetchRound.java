@@ -251,7 +251,8 @@ final class FetchRound {
             p.reject(topic.get().id(), Errors.TOPIC_AUTHORIZATION_FAILED);
         } else if (key.partition() < 0 || key.partition() >= topic.get().partitionCount()) {
             p.reject(topic.get().id(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        } else if (image.restores().blocks(topic.get(), key.partition())) {
+        } else if (image.restores().blocks(topic.get(), key.partition())
+                || image.erasures().blocksReads(topic.get())) {
             p.reject(topic.get().id(), Errors.OFFSET_NOT_AVAILABLE);
         } else if (!params.mayReadCovered().test(topic.get())) {
             p.reject(topic.get().id(), Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -82,6 +82,12 @@ record ReadPlan(
                             Errors.LEADER_NOT_AVAILABLE,
                             "shard " + shard + ", which has a part of topic " + topic.name() + ", has no leader");
                 }
+                if (!request.keys().isEmpty() && image.erasures().unwritable().contains(topic.id())) {
+                    throw new KeyReadException(
+                            KeyReadException.NOT_READY,
+                            "the restored cluster has not hidden the erased keys of " + topic.name()
+                                    + " yet; see braid erasures");
+                }
                 if (!request.keys().isEmpty() && image.restores().blocksShard(topic, shard)) {
                     throw new KeyReadException(
                             KeyReadException.NOT_READY,

@@ -13,6 +13,7 @@ import io.braid.broker.shard.ExpiryKeys;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Optional;
@@ -54,6 +55,9 @@ public record ScanService(
         if (!topic.storesUserRecords()) {
             return Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
         }
+        if (metadata.image().erasures().blocksReads(topic)) {
+            return Errors.OFFSET_NOT_AVAILABLE;
+        }
         // The client may know of partitions that this broker's metadata lacks, and must not skip their batches.
         return partitions.end() > topic.partitionCount() ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.NONE;
     }
@@ -63,12 +67,12 @@ public record ScanService(
         if (pattern.isEmpty()) {
             return Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
         }
-        return authorizer.allowsOnPrefix(
-                        caller,
-                        AclOperation.READ,
-                        ResourceType.TOPIC,
-                        pattern.get().prefix())
-                ? Errors.NONE
-                : Errors.TOPIC_AUTHORIZATION_FAILED;
+        String prefix = pattern.get().prefix();
+        if (!authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix)) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        return metadata.image().erasures().blocksReadsIn(TopicScope.prefix(prefix))
+                ? Errors.OFFSET_NOT_AVAILABLE
+                : Errors.NONE;
     }
 }

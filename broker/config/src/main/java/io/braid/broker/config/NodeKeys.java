@@ -508,7 +508,8 @@ public final class NodeKeys {
                     ReplicationKeys.CATCH_UP_BYTES_PER_SECOND,
                     ReplicationKeys.FOLLOWER_THROTTLED_RATE,
                     ReplicationKeys.MOVE_MAX_CONCURRENT,
-                    ReplicationKeys.PROMOTION_QUIET_MS)
+                    ReplicationKeys.PROMOTION_QUIET_MS,
+                    ReplicationKeys.ERASE_DELAY_MS)
             .section(
                     "Balancer",
                     "See [balancing](../guides/balancing.md). Set these keys on the controllers, or dynamically for all brokers.",

@@ -64,6 +64,13 @@ public final class ReplicationKeys {
                             + " follower.replication.throttled.replicas names it. Values below 65536 count as 65536.")
             .atRunTime();
 
+    public static final ConfigKey<Long> ERASE_DELAY_MS = key(
+            "mirror.erase.delay.ms",
+            ConfigType.longInteger(0, 31_536_000_000L),
+            "86400000",
+            "ms",
+            "The time for which a standby waits before it repeats an erasure of its source, so that you can cancel a mistake.");
+
     public static final ConfigKey<Integer> PROMOTION_QUIET_MS = key(
             "mirror.promotion.quiet.ms",
             integer(0, 3_600_000),

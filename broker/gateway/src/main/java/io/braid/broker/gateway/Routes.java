@@ -104,14 +104,15 @@ final class Routes {
         addPageRoutes();
         Routing feed = new BrokerRouting((map, request) -> ((FeedRequest) request).broker(), failure);
         FeedApis.CATALOG.apis().forEach(api -> routings.put(api.key(), feed));
-        // Below this level, the registry is empty, and other brokers may not know the request.
-        routings.put(
-                FeedApis.SCHEMAS,
-                new BrokerRouting(
-                        (map, request) -> map.image().metadataVersion() < MetadataVersion.SCHEMAS
-                                ? map.self()
-                                : ((FeedRequest) request).broker(),
-                        failure));
+        // Below these levels, the response is empty, and other brokers may not know the request.
+        Map.of(FeedApis.SCHEMAS, MetadataVersion.SCHEMAS, FeedApis.SYNC_ERASURES, MetadataVersion.ERASURES)
+                .forEach((api, level) -> routings.put(
+                        api,
+                        new BrokerRouting(
+                                (map, request) -> map.image().metadataVersion() < level
+                                        ? map.self()
+                                        : ((FeedRequest) request).broker(),
+                                failure)));
         routings.put(
                 OperatorApis.SHARD_STATS,
                 new BrokerRouting(

@@ -30,6 +30,8 @@ import io.braid.broker.mirror.sync.LinkSyncs;
 import io.braid.broker.mirror.sync.SourceCatalog;
 import io.braid.broker.mirror.sync.TopicDiscovery;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.peer.OffsetRangesRequest;
+import io.braid.broker.peer.OffsetRangesResponse;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
@@ -39,6 +41,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -121,6 +124,7 @@ public final class Mirroring implements Component {
                         node.peers(),
                         node.background(),
                         MemoryKeys.schemaQuota(config.values(), ""),
+                        config.values().get(ReplicationKeys.ERASE_DELAY_MS),
                         (image, link) -> Drivers.driverOf(link, image)),
                 new TopicDiscovery(
                         node.id(),
@@ -162,6 +166,11 @@ public final class Mirroring implements Component {
     public void onImage(ClusterImage image, Optional<ImageChanges> changes) {
         fetchers.onImage(image);
         drivers.onImage(image);
+    }
+
+    /** Queries the leaders of any partitions of this cluster. Blocks. */
+    public List<OffsetRangesResponse.Range> ranges(List<OffsetRangesRequest.Partition> partitions) {
+        return syncs.ranges(partitions);
     }
 
     /** Returns the state of this broker's fetcher for a link. */

@@ -80,6 +80,7 @@ public final class HealthChecks {
             checks.coordinators();
             checks.mirrors();
             checks.archives();
+            checks.erasures();
             checks.certificates();
             checks.process();
         });
@@ -528,6 +529,25 @@ public final class HealthChecks {
                         "retention and compaction are paused after a restore, so the data keeps growing",
                         "run " + RetentionPause.RESUME_COMMAND + ", or delete " + RetentionPause.TOPIC_KEY
                                 + " from the restored topics");
+            }
+        }
+
+        void erasures() {
+            double overdue = meters.sum(Metric.ERASURES_OVERDUE);
+            if (overdue > 0) {
+                report(
+                        Alert.ERASURE_MISSED_DEADLINE,
+                        "erasures",
+                        "erasures that are overdue: " + count(overdue),
+                        "list them with braid erasures, and remove the obstacles on their receipts");
+            }
+            double slow = meters.sum(Metric.ERASURES_TOO_SLOW);
+            if (slow > 0) {
+                report(
+                        Alert.ERASURE_TOO_SLOW,
+                        "erasures",
+                        "erasures whose deadline the rewrite rate cannot meet: " + count(slow),
+                        "raise log.rewrite.bytes.per.second on the brokers that their receipts name");
             }
         }
 

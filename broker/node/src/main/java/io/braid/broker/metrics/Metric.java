@@ -469,6 +469,21 @@ enum Metric {
             Kind.GAUGE,
             "shards",
             "The number of replicas whose key index cannot be built or written."),
+    ERASURES_UNFINISHED(
+            "braid.erasures.unfinished",
+            Kind.GAUGE,
+            "erasures",
+            "The number of erasures that are waiting or running. Only one broker reports them."),
+    ERASURES_OVERDUE(
+            "braid.erasures.overdue",
+            Kind.GAUGE,
+            "erasures",
+            "The number of erasures that have missed their deadline. Only one broker reports them."),
+    ERASURES_TOO_SLOW(
+            "braid.erasures.too.slow",
+            Kind.GAUGE,
+            "erasures",
+            "The number of erasures whose deadline the rewrite rate would miss. Only one broker reports them."),
     KEY_INDEX_REBUILDS(
             "braid.key.index.rebuilds",
             Kind.COUNTER,

@@ -43,6 +43,13 @@ public final class StateMetrics {
         meters.gauge(Metric.KEY_INDEX_FAILING, () -> totals.get().failing());
     }
 
+    /** Registers the numbers of erasures. Call once. */
+    public void bindReceipts(LongSupplier unfinished, LongSupplier overdue, LongSupplier tooSlow) {
+        meters.gauge(Metric.ERASURES_UNFINISHED, unfinished);
+        meters.gauge(Metric.ERASURES_OVERDUE, overdue);
+        meters.gauge(Metric.ERASURES_TOO_SLOW, tooSlow);
+    }
+
     /** Registers the meter of elections without the last in-sync log. Call once. */
     public void bindRecovery(LongSupplier missingLogElections) {
         meters.counter(

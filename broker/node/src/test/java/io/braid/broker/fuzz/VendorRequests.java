@@ -58,6 +58,14 @@ final class VendorRequests {
                     "string:topic boolean:prefixed string:topic present:shards varint:partition boolean:groups varint:action string:after boolean:validate_only"),
             Map.entry(OperatorApis.END_RESTORE, "string:after boolean:cancel"),
             Map.entry(OperatorApis.LIST_RESTORES, ""),
+            Map.entry(
+                    OperatorApis.ERASE,
+                    "int64:version string:spare_prefix boolean:prefixed strings:after varint:max_ms present:validate_only"),
+            Map.entry(OperatorApis.LIST_ERASURES, "string:after string:after varint:count"),
+            Map.entry(OperatorApis.ALTER_ERASURES, "varint:action string:after string:after"),
+            Map.entry(
+                    FeedApis.SYNC_ERASURES,
+                    "varint:broker_id strings:prefix int64:version int64:version string:link present:outcomes int64:version boolean:ended string:after present:wanted int64:version"),
             Map.entry(OperatorApis.RESTART_CHECK, "varint:broker_id"),
             Map.entry(OperatorApis.SUBMIT_COMMAND, "command:proposal"),
             Map.entry(WatchApi.KEY, "int64:version int32:max_wait_ms strings:topic strings:topic"),

@@ -120,6 +120,8 @@ class HealthChecksTest {
             case "BraidArchiveDamaged" -> meters.gauge(Metric.ARCHIVE_DAMAGED_OBJECTS, () -> 1);
             case "BraidUploadLags" ->
                 use(Metric.ARCHIVE_UPLOAD_LAG_SECONDS, 1001, Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS);
+            case "BraidErasureMissedDeadline" -> meters.gauge(Metric.ERASURES_OVERDUE, () -> 1);
+            case "BraidErasureTooSlow" -> meters.gauge(Metric.ERASURES_TOO_SLOW, () -> 1);
             case "BraidErasureOverdue" -> meters.gauge(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS, () -> 3601);
             case "BraidBackupOverdue" -> use(Metric.BACKUP_AGE_SECONDS, 801, Metric.BACKUP_INTERVAL_SECONDS);
             case "BraidBackupFails" -> meters.gauge(Metric.BACKUP_FAILING, () -> 1);

@@ -47,6 +47,8 @@ public enum Alert {
     ARCHIVE_DAMAGED("BraidArchiveDamaged", true),
     UPLOAD_LAGS("BraidUploadLags", false),
     ERASURE_OVERDUE("BraidErasureOverdue", false),
+    ERASURE_MISSED_DEADLINE("BraidErasureMissedDeadline", true),
+    ERASURE_TOO_SLOW("BraidErasureTooSlow", false),
     BACKUP_OVERDUE("BraidBackupOverdue", false),
     BACKUP_FAILS("BraidBackupFails", true),
     RECORDS_ONLY_IN_BACKUP("BraidRecordsOnlyInBackup", true),

@@ -3,6 +3,8 @@ package io.braid.broker.archive.online;
 import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.image.TopicImage;
+import io.braid.log.erase.BatchEraser;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionState;
 import io.braid.protocol.records.BatchHeader;
@@ -12,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The copy of one partition: the point's batches, and then a marker for each open transaction. Its only progress is the
@@ -23,16 +26,24 @@ final class PartitionRestore {
     private final TopicImage target;
     private final int partition;
     private final int leaderEpoch;
+    private final BatchEraser eraser;
     private final List<ByteBuffer> markers = new ArrayList<>();
     private Position position;
 
     /** @param leaderEpoch see {@link Chunk} */
-    PartitionRestore(PointShard shard, PartitionState source, TopicImage target, int partition, int leaderEpoch) {
+    PartitionRestore(
+            PointShard shard,
+            PartitionState source,
+            TopicImage target,
+            int partition,
+            int leaderEpoch,
+            BatchEraser eraser) {
         this.shard = shard;
         this.source = source;
         this.target = target;
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
+        this.eraser = eraser;
     }
 
     /** Ends the open transactions as the point's coordinators would. */
@@ -110,7 +121,14 @@ final class PartitionRestore {
 
     private ByteBuffer read(long offset, int maxBytes) throws IOException {
         try {
-            return shard.read(source, offset, maxBytes);
+            ByteBuffer batches = shard.read(source, offset, maxBytes);
+            PartitionKey key = new PartitionKey(
+                    source.topicId().getMostSignificantBits(),
+                    source.topicId().getLeastSignificantBits(),
+                    source.partition());
+            return offset < eraser.erased().endOffset(key)
+                    ? ByteBuffer.wrap(eraser.applyToAll(key, Utils.toArray(batches)))
+                    : batches;
         } catch (IOException e) {
             throw new IOException(name() + " cannot be read from offset " + offset + ": " + e.getMessage(), e);
         }

@@ -3,7 +3,11 @@ package io.braid.broker.archive.online;
 import io.braid.broker.handler.LeaderEpochs;
 import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
+import io.braid.broker.shard.ErasureIndex;
+import io.braid.controller.RestoredErasures;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.erase.BatchEraser;
 import io.braid.log.table.PartitionState;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -27,10 +31,13 @@ record RecordRestore(
     private static final String OCCUPIED = "the partition is not empty; restore them under another name with --to";
 
     void run(int shardId) throws IOException {
+        ClusterImage erased = RestoredErasures.withActive(point.image(), node.image());
+        ErasureIndex erasures = new ErasureIndex();
+        erasures.follow(() -> erased);
         try (PointShard shard = PointShard.open(node, point, shardId)) {
             List<PartitionRestore> page = new ArrayList<>();
             shard.forEach(state -> {
-                select(shard, state).ifPresent(page::add);
+                select(shard, state, erasures.eraser()).ifPresent(page::add);
                 if (page.size() == PAGE) {
                     copy(page);
                     page.clear();
@@ -42,13 +49,14 @@ record RecordRestore(
     }
 
     /** Ignores the copies that a partition move has left behind or not completed. */
-    private Optional<PartitionRestore> select(PointShard shard, PartitionState state) {
+    private Optional<PartitionRestore> select(PointShard shard, PartitionState state, BatchEraser eraser) {
         return point.image().topic(state.topicId()).flatMap(source -> {
             int partition = source.partitionAt(state.partition());
             return selection
                     .receiver(source, partition)
                     .filter(target -> source.shardOf(partition) == shard.id())
-                    .map(target -> new PartitionRestore(shard, state, target, partition, epochOf(source, partition)));
+                    .map(target ->
+                            new PartitionRestore(shard, state, target, partition, epochOf(source, partition), eraser));
         });
     }
 

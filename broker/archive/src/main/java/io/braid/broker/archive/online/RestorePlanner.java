@@ -4,6 +4,7 @@ import io.braid.broker.archive.point.Damage;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoints;
+import io.braid.image.Erasure;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
@@ -11,6 +12,7 @@ import io.braid.image.TopicImage;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +67,7 @@ final class RestorePlanner {
             return Optional.empty();
         }
         if (all == 0 && !(spec.inPlace() && !OffsetRestore.shards(selection).isEmpty())) {
+            rejectIfErased();
             throw new InvalidRequestException("restore point " + point.name() + " does not have " + spec.describe()
                     + "; choose another from braid backup list");
         }
@@ -75,7 +78,13 @@ final class RestorePlanner {
         }
         selection.sources().filter(source -> !selection.skips(source)).forEach(source -> check(selection, source));
         new RestoredTopics(node).validate(selection);
-        List<String> warnings = checkDamage(point.point().id(), selection);
+        List<String> warnings = new ArrayList<>(checkDamage(point.point().id(), selection));
+        long erased = point.image().topicsAfter(spec.scope(), "").stream()
+                .filter(selection.erased())
+                .count();
+        if (erased > 0 && spec.shards().isEmpty()) {
+            warnings.add("erased topics that are not restored: " + erased + "; see braid erasures");
+        }
         return Optional.of(new Plan(
                 select(point, RestoreProgress.planned(all - skipped, skipped, warnings))
                         .restore(),
@@ -99,6 +108,15 @@ final class RestorePlanner {
         }
         return damage.map(problem -> problem + ", so the restore may get stuck").stream()
                 .toList();
+    }
+
+    private void rejectIfErased() {
+        for (Erasure erasure : node.image().erasures().active()) {
+            if (erasure.erasesTopics() && erasure.scope().contains(spec.scope())) {
+                throw new InvalidRequestException("erasure " + erasure.request().name() + " has erased "
+                        + erasure.scope().describe() + ", which no restore can undo");
+            }
+        }
     }
 
     private static void check(TopicSelection selection, TopicImage source) {
@@ -138,6 +156,7 @@ final class RestorePlanner {
             newest = newest == null || point.name().equals(earlierPoint) ? point : newest;
         }
         if (newest == null) {
+            rejectIfErased();
             throw new InvalidRequestException(
                     "no restore point has " + spec.scope().describe() + "; see braid backup list");
         }

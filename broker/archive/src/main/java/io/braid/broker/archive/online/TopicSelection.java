@@ -1,14 +1,19 @@
 package io.braid.broker.archive.online;
 
+import io.braid.controller.RestoredErasures;
 import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -41,9 +46,24 @@ record TopicSelection(Restore restore, ClusterImage saved, ClusterImage live) {
 
     /** Returns the selected topics in name order. */
     Stream<TopicImage> sources() {
+        Predicate<TopicImage> erased = erased();
         return saved.topicsAfter(spec().scope(), "").stream()
+                .filter(erased.negate())
                 .filter(source ->
                         !source.internal() && partitions(source).findAny().isPresent());
+    }
+
+    /** Returns the test for erased topics. A complete erasure has outlived all points with its topics. */
+    Predicate<TopicImage> erased() {
+        Map<Boolean, Map<String, List<Erasure>>> byScope = live.erasures().active().stream()
+                .filter(Erasure::erasesTopics)
+                .collect(Collectors.partitioningBy(
+                        erasure -> erasure.scope().prefixed(),
+                        Collectors.groupingBy(erasure -> erasure.scope().name())));
+        return source -> Stream.concat(
+                        byScope.get(false).getOrDefault(source.name(), List.of()).stream(),
+                        byScope.get(true).values().stream().flatMap(List::stream))
+                .anyMatch(erasure -> RestoredErasures.erasesTopic(erasure, source, saved));
     }
 
     /** Returns a source's selected partitions. A shard restore leaves deleted topics alone, and links refill their copies. */

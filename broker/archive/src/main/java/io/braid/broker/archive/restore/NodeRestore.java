@@ -1,5 +1,6 @@
 package io.braid.broker.archive.restore;
 
+import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
@@ -10,16 +11,21 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.controller.MetadataState;
+import io.braid.controller.RestoredErasures;
 import io.braid.controller.RestoredMetadata;
 import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
+import io.braid.image.Erasures;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -102,20 +108,44 @@ public record NodeRestore(
     }
 
     private void copy(RestorePoint point, RestorePlan plan, RestoreDirectories directories) throws IOException {
-        ClusterImage image = point.image(source.store(), ClusterImage.EMPTY, directories.topicFiles(runtime));
+        ClusterImage saved = point.image(source.store(), ClusterImage.EMPTY, directories.topicFiles(runtime));
+        plan.claim(target);
+        List<Erasure> erasures = plan.agreeOnErasures(target, laterErasures(saved));
+        ClusterImage image = RestoredErasures.applyTo(saved, erasures);
+        long repeated =
+                image.erasures().all().stream().filter(Erasures::isRevived).count();
+        if (repeated > 0) {
+            options.warnings()
+                    .accept(
+                            "erasures that the new cluster repeats: " + repeated
+                                    + "; it lacks the erased topics, and readers of topics with erased records wait until those are rewritten; see braid erasures");
+        }
         MetadataState metadata = RestoredMetadata.of(
                 plan.pausesRetention() ? RestoredMetadata.withRetentionPaused(image) : image,
                 plan.clusterId(),
                 plan.brokers());
         RestoredMetadata.unfinishedRestores(image).forEach(options.warnings());
-        plan.claim(target);
         directories.begin(plan, runtime, disk);
         restoreShards(point, plan, metadata.image(), directories);
         if (config.node().isController()) {
             directories.writeMetadata(metadata);
         }
         plan.claim(target); // Another node may have stored a different plan at the same time.
+        if (!erasures.equals(plan.agreeOnErasures(target, erasures))) {
+            throw new IOException("the source started an erasure during the restore; run the command again");
+        }
         plan.markRestored(target, config.node().nodeId());
+    }
+
+    /** Also searches the node's store, which may be the source's own and newer than a second store. */
+    private List<Erasure> laterErasures(ClusterImage saved) throws IOException {
+        Map<Long, Erasure> byVersion = new TreeMap<>();
+        for (ObjectStore store : List.of(source.store(), target)) {
+            new ErasureLedger(store, saved.clusterId())
+                    .after(saved.version())
+                    .forEach(erasure -> byVersion.put(erasure.version(), erasure));
+        }
+        return List.copyOf(byVersion.values());
     }
 
     private RestorePoint choosePoint(String name, String clusterId) throws IOException {

@@ -1,6 +1,8 @@
 package io.braid.broker.archive.restore;
 
+import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.archive.point.PointId;
+import io.braid.image.Erasure;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
@@ -84,6 +86,15 @@ public record RestorePlan(
         requireSame(load(target, clusterId)
                 .orElseThrow(() -> new IOException(
                         target + " already holds cluster " + clusterId + "; choose another --cluster-id")));
+    }
+
+    /** Returns the erasures that all nodes apply. The first node stores its list, because the source may still add some. */
+    List<Erasure> agreeOnErasures(ObjectStore target, List<Erasure> found) throws StoreException {
+        String key = key(clusterId, "erasures");
+        if (!exists(target, key)) {
+            ErasureLedger.write(target, key, found);
+        }
+        return ErasureLedger.read(target, key);
     }
 
     void requireSame(RestorePlan started) throws IOException {

@@ -45,7 +45,8 @@ public record FeedHandlers(
                 .vendor(FeedApis.api(FeedApis.OFFSET_CHANGES), new OffsetChangesHandler(this))
                 .vendor(FeedApis.api(FeedApis.TOPIC_CHANGES), new TopicChangesHandler(this))
                 .vendor(FeedApis.api(FeedApis.RULES), new RulesHandler(this))
-                .vendor(FeedApis.api(FeedApis.SCHEMAS), new SchemasHandler(this));
+                .vendor(FeedApis.api(FeedApis.SCHEMAS), new SchemasHandler(this))
+                .vendor(FeedApis.api(FeedApis.SYNC_ERASURES), new ErasuresHandler(this));
     }
 
     int nodeId() {

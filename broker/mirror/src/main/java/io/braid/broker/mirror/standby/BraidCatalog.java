@@ -2,6 +2,8 @@ package io.braid.broker.mirror.standby;
 
 import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.SchemasResponse;
+import io.braid.broker.feed.SyncErasuresRequest;
+import io.braid.broker.feed.SyncErasuresResponse;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.KafkaCatalog;
 import io.braid.broker.mirror.sync.SourceCatalog;
@@ -88,6 +90,11 @@ public final class BraidCatalog implements SourceCatalog {
     @Override
     public Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
         return feeds.flatMap(open -> open.topics().schemas(request));
+    }
+
+    @Override
+    public Optional<SyncErasuresResponse> erasures(IntFunction<SyncErasuresRequest> request) {
+        return feeds.flatMap(open -> open.topics().erasures(request));
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.braid.broker.feed.RulesRequest;
 import io.braid.broker.feed.RulesResponse;
 import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.SchemasResponse;
+import io.braid.broker.feed.SyncErasuresRequest;
+import io.braid.broker.feed.SyncErasuresResponse;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.feed.TopicChangesResponse;
 import io.braid.broker.mirror.sync.SourceTopic;
@@ -117,8 +119,19 @@ final class TopicFeed {
 
     /** Implements {@link SourceCatalog#schemas}. */
     Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
+        return ifSupported(() -> send(request.apply(broker), SchemasResponse.class));
+    }
+
+    /** Implements {@link SourceCatalog#erasures}. */
+    Optional<SyncErasuresResponse> erasures(IntFunction<SyncErasuresRequest> request) {
+        SyncErasuresRequest sync = request.apply(broker);
+        return ifSupported(() ->
+                session.call("read the erasures", () -> session.brokers().send(sync, SyncErasuresResponse.class)));
+    }
+
+    private static <R> Optional<R> ifSupported(Supplier<R> call) {
         try {
-            return Optional.of(send(request.apply(broker), SchemasResponse.class));
+            return Optional.of(call.get());
         } catch (SyncException e) {
             if (e.getCause() instanceof UnsupportedVersionException) {
                 return Optional.empty();

@@ -5,6 +5,7 @@ import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.peer.OffsetRangesRequest;
+import io.braid.broker.peer.OffsetRangesResponse;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.Shards;
@@ -12,6 +13,7 @@ import io.braid.controller.SchemaQuota;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,6 +44,7 @@ public final class LinkSyncs {
             PeerCalls peers,
             Executor background,
             SchemaQuota schemaQuota,
+            long eraseDelayMs,
             ToIntBiFunction<ClusterImage, MirrorLink> drivers) {
         NodeRuntime runtime() {
             return metadata.runtime();
@@ -64,6 +67,7 @@ public final class LinkSyncs {
     private final CopyContents.Ends ends;
     private final TopicSettingsCache settings;
     private final SchemaQuota schemaQuota;
+    private final long eraseDelayMs;
 
     /** Starts no thread. */
     public LinkSyncs(
@@ -72,6 +76,7 @@ public final class LinkSyncs {
         this.settings = settings;
         this.metadata = node.metadata();
         this.schemaQuota = node.schemaQuota();
+        this.eraseDelayMs = node.eraseDelayMs();
         this.offsets = new ClusterOffsets(node);
         this.discovery = discovery;
         this.access = access;
@@ -79,6 +84,11 @@ public final class LinkSyncs {
 
     public void addTo(PeerHandlers handlers) {
         offsets.addTo(handlers);
+    }
+
+    /** Queries the leaders of any partitions of this cluster. Blocks. */
+    public List<OffsetRangesResponse.Range> ranges(List<OffsetRangesRequest.Partition> partitions) {
+        return offsets.ranges(partitions);
     }
 
     /** Starts the synchronization of a link that this broker drives. */
@@ -98,6 +108,7 @@ public final class LinkSyncs {
                         new OffsetSync(local, offsets, metadata.runtime()::steadyMs),
                         new AccessSync(local, access),
                         new SchemaSync(local, schemaQuota),
+                        new ErasureSync(local, eraseDelayMs),
                         new LateRecords(local, offsets)));
     }
 }

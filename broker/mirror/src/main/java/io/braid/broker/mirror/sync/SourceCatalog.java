@@ -2,6 +2,8 @@ package io.braid.broker.mirror.sync;
 
 import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.SchemasResponse;
+import io.braid.broker.feed.SyncErasuresRequest;
+import io.braid.broker.feed.SyncErasuresResponse;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.image.MirrorLink;
 import java.util.Collections;
@@ -84,6 +86,11 @@ public interface SourceCatalog extends AutoCloseable {
      * @param request creates the request for a broker
      */
     default Optional<SchemasResponse> schemas(IntFunction<SchemasRequest> request) {
+        return Optional.empty();
+    }
+
+    /** Like {@link #schemas}, for erasures. The response may have an error. */
+    default Optional<SyncErasuresResponse> erasures(IntFunction<SyncErasuresRequest> request) {
         return Optional.empty();
     }
 

@@ -45,6 +45,9 @@ final class SyncRounds implements AutoCloseable {
 
     private static final long MAX_LATE_PAUSE_MS = TimeUnit.MINUTES.toMillis(10);
 
+    /** The extra rounds before a promotion, which suffice for all erasures that a source can hold. */
+    private static final int MAX_ERASURE_ROUNDS = 64;
+
     /** The clients of a source, with the parts of the link that they depend on. */
     private record Source(MirrorSource address, List<String> prefixes, Admin admin, SourceCatalog catalog) {}
 
@@ -55,6 +58,7 @@ final class SyncRounds implements AutoCloseable {
     private final OffsetSync offsets;
     private final AccessSync access;
     private final SchemaSync schemas;
+    private final ErasureSync erasures;
     private final LateRecords late;
     private final Schedule topicRounds;
     private final Schedule offsetRounds;
@@ -76,6 +80,7 @@ final class SyncRounds implements AutoCloseable {
             OffsetSync offsets,
             AccessSync access,
             SchemaSync schemas,
+            ErasureSync erasures,
             LateRecords late) {
         this.local = local;
         this.catalogs = catalogs;
@@ -84,6 +89,7 @@ final class SyncRounds implements AutoCloseable {
         this.offsets = offsets;
         this.access = access;
         this.schemas = schemas;
+        this.erasures = erasures;
         this.late = late;
         topicRounds = new Schedule(INTERVAL_MS, this::syncTopics);
         offsetRounds = new Schedule(INTERVAL_MS, this::syncOffsets);
@@ -163,6 +169,9 @@ final class SyncRounds implements AutoCloseable {
 
     List<SyncNote> discover() {
         topicRounds.run();
+        for (int i = 0; i < MAX_ERASURE_ROUNDS && erasures.isBehind(); i++) {
+            topicRounds.run();
+        }
         accessRounds.run();
         List<SyncNote> gaps = new ArrayList<>(topics.notes().gaps());
         if (topics.notes().hasDroppedGaps()) {
@@ -183,6 +192,7 @@ final class SyncRounds implements AutoCloseable {
         }
         SourceCatalog catalog = connect().catalog();
         boolean complete = topics.run(catalog);
+        erasures.run(catalog);
         schemas.run(catalog);
         return complete;
     }
@@ -252,7 +262,13 @@ final class SyncRounds implements AutoCloseable {
 
     private void publish() {
         List<SyncNotes> all = List.of(
-                late.notes(), topics.notes(), topics.ruleNotes(), offsets.notes(), access.notes(), schemas.notes());
+                late.notes(),
+                topics.notes(),
+                topics.ruleNotes(),
+                offsets.notes(),
+                access.notes(),
+                schemas.notes(),
+                erasures.notes());
         String error = schedules.stream()
                 .map(each -> each.error)
                 .filter(each -> !each.isEmpty())

@@ -21,11 +21,13 @@ import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.RulesRequest;
 import io.braid.broker.feed.SchemasRequest;
 import io.braid.broker.feed.ShardPartitionsRequest;
+import io.braid.broker.feed.SyncErasuresRequest;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.group.streams.StreamsRequests;
 import io.braid.broker.node.RawShareMember;
 import io.braid.broker.node.security.AccessRow.Names;
 import io.braid.broker.node.security.AccessRow.Permission;
+import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.DescribeHealthRequest;
@@ -34,6 +36,8 @@ import io.braid.broker.operator.DescribeMovesRequest;
 import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.EndRestoreRequest;
+import io.braid.broker.operator.EraseRequest;
+import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListRestoresRequest;
 import io.braid.broker.operator.MirrorTopicsRequest;
@@ -772,6 +776,13 @@ final class AccessRows {
                 topic(DELETE));
         add(OperatorApis.END_RESTORE, names -> new EndRestoreRequest("none", true), cluster(ALTER));
         add(OperatorApis.LIST_RESTORES, names -> new ListRestoresRequest(), cluster(DESCRIBE));
+        add(
+                OperatorApis.ERASE,
+                names -> new EraseRequest(1, names.topic(), false, List.of(), 1, true),
+                topic(DELETE),
+                cluster(ALTER));
+        add(OperatorApis.LIST_ERASURES, names -> new ListErasuresRequest());
+        add(OperatorApis.ALTER_ERASURES, names -> new AlterErasuresRequest(), cluster(ALTER));
         add(OperatorApis.RESTART_CHECK, names -> new RestartCheckRequest(1), cluster(DESCRIBE));
         add(
                 OperatorApis.DESCRIBE_STORAGE,
@@ -832,6 +843,7 @@ final class AccessRows {
         add(FeedApis.SHARD_PARTITIONS, names -> new ShardPartitionsRequest(), cluster(DESCRIBE), allTopics(DESCRIBE));
         add(FeedApis.TOPIC_CHANGES, names -> new TopicChangesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
         add(FeedApis.SCHEMAS, names -> new SchemasRequest(), cluster(DESCRIBE), allTopics(DESCRIBE));
+        add(FeedApis.SYNC_ERASURES, names -> new SyncErasuresRequest(), cluster(DESCRIBE), allTopics(READ));
         add(FeedApis.RULES, names -> new RulesRequest(), cluster(DESCRIBE), allTopics(DESCRIBE_CONFIGS));
     }
 

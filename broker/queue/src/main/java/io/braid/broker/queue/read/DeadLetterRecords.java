@@ -5,11 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Content;
+import io.braid.image.ClusterImage;
+import io.braid.image.ErasedKeys;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureTarget;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -31,11 +37,16 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 public final class DeadLetterRecords {
 
-    private static final String PREFIX = "__dlq.errors.";
+    private static final String PREFIX = Erasure.LETTER_HEADERS;
+
+    /** The header with the first topic of a record that is copied from one dead-letter topic to another. Erasures need it. */
+    private static final String ORIGIN = PREFIX + "origin";
 
     /** The header that lists the dead-letter topics which a record has entered, separated by commas. */
     private static final String PATH = PREFIX + "path";
 
+    private static final Set<String> SOURCE_HEADERS =
+            Set.of(ORIGIN, PREFIX + "topic", PREFIX + "partition", PREFIX + "offset");
     private static final int MAX_PATH_BYTES = 4096;
 
     /** The copies that each reader thread may hold. Only one thread at a time may hold more, up to the entire share. */
@@ -55,6 +66,10 @@ public final class DeadLetterRecords {
         int deliveryCount;
         String message;
         String note;
+
+        /** The dead-letter headers of the copied record. */
+        final Map<String, String> earlier = new HashMap<>();
+
         String path;
         byte[] key;
         byte[] value;
@@ -63,16 +78,18 @@ public final class DeadLetterRecords {
     private final QueueLog log;
     private final DeadLetterBatch batch;
     private final String destination;
+    private final ClusterImage image;
     private final Set<Long> circular = new HashSet<>();
     private final Map<Long, Letter> letters = new LinkedHashMap<>();
 
     /** Negative once the copies exceed their memory. */
     private long bytesLeft;
 
-    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination) {
+    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination, ClusterImage image) {
         this.log = log;
         this.batch = batch;
         this.destination = destination;
+        this.image = image;
     }
 
     /**
@@ -158,6 +175,15 @@ public final class DeadLetterRecords {
         letter.offset = record.offset();
         letter.note = batch.content() == Content.TOO_LARGE ? " It is too large to copy." : "";
         String path = batch.content() == Content.COPIED ? copy(record, letter) : readPath(record);
+        if (batch.content() == Content.COPIED && isErased(letter, record.timestamp())) {
+            letter.key = null;
+            letter.value = null;
+            letter.headers.clear();
+            letter.note = " It was erased.";
+        } else if (letter.earlier.containsKey(PREFIX + "topic")) {
+            letter.headers.add(
+                    header("origin", letter.earlier.getOrDefault(ORIGIN, letter.earlier.get(PREFIX + "topic"))));
+        }
         List<String> entered = List.of(path.split(",", -1));
         // A letter that a user has copied to another topic starts a new path.
         if (entered.get(entered.size() - 1).equals(source.topic())) {
@@ -168,6 +194,24 @@ public final class DeadLetterRecords {
                 circular.add(offset);
             }
         }
+    }
+
+    /** Queues deliver an erased record until its segment is rewritten, but must not create another copy of it. */
+    private boolean isErased(Letter letter, long timestampMs) {
+        Map<Uuid, Uuid> hashes = new HashMap<>();
+        return image.erasures().active().stream()
+                .filter(erasure -> erasure.erasesTopics()
+                        || (letter.key != null
+                                && erasure.keys()
+                                        .contains(hashes.computeIfAbsent(
+                                                erasure.keys().salt(),
+                                                salt -> ErasedKeys.hash(salt, ByteBuffer.wrap(letter.key))))))
+                .anyMatch(erasure -> erasure.erasesLetter(timestampMs, letter.earlier::get)
+                        || erasure.targets().stream()
+                                .anyMatch(target -> target.kind() == ErasureTarget.Kind.KEYS
+                                        && target.name().equals(letter.topic)
+                                        && image.hasTopic(target.topicId())
+                                        && letter.offset < target.endOffset(letter.partition)));
     }
 
     /** Returns a record's path, or "". */
@@ -204,6 +248,8 @@ public final class DeadLetterRecords {
             String name = new String(readField(record), UTF_8);
             if (name.equals(PATH)) {
                 path = readPathValue(record);
+            } else if (SOURCE_HEADERS.contains(name)) {
+                letter.earlier.put(name, readPathValue(record));
             } else if (name.startsWith(PREFIX)) {
                 record.skipField();
             } else {

@@ -46,6 +46,11 @@ final class PartitionAccess {
                     Errors.INVALID_TOPIC_EXCEPTION,
                     "A share group cannot read " + topic.name() + ", because its acknowledgements are written there.");
         }
+        if (image.erasures().blocksReads(topic)) {
+            // Kafka's share consumer retries this error, but throws on most others.
+            return new ApiError(
+                    Errors.KAFKA_STORAGE_ERROR, "The restored cluster is erasing records; see braid erasures.");
+        }
         return has(topic, id) ? ApiError.NONE : new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 

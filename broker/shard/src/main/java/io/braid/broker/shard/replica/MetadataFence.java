@@ -75,6 +75,9 @@ public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage
     /** Returns whether the latest metadata reserves the partition for a restore. */
     boolean isRestoring(Uuid topicId, int storedAs) {
         ClusterImage image = newest.get();
+        if (image.erasures().unwritable().contains(topicId)) {
+            return true;
+        }
         return !image.restores().running().isEmpty()
                 && image.topic(topicId)
                         .filter(topic -> image.restores().blocks(topic, topic.partitionAt(storedAs)))

@@ -1,0 +1,166 @@
+package io.braid.broker.archive.erasure;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.component.Component;
+import io.braid.broker.erase.LocalErasures;
+import io.braid.broker.handler.HandlerTable;
+import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.operator.AlterErasuresRequest;
+import io.braid.broker.operator.EraseRequest;
+import io.braid.broker.operator.EraseResponse;
+import io.braid.broker.operator.ErasuresResponse;
+import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.Receipts;
+import io.braid.broker.peer.CheckErasuresRequest;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.replication.PeerCalls;
+import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
+import io.braid.image.TopicScope;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Wires up the erasure requests and the driver of one broker. Thread-safe. */
+public final class ErasureService implements Component {
+    private static final long TICK_MS = 250;
+    private static final int MAX_WAITING_REQUESTS = 128;
+
+    private final ErasureNode node;
+    private final Authorizer authorizer;
+    private final Executor background;
+    private final BrokerChecks checks;
+    private final ErasureDriver driver;
+    private final ExecutorService requestThread;
+    private final ExecutorService driverThread;
+    private final AtomicBoolean driving = new AtomicBoolean();
+
+    public ErasureService(
+            ErasureNode node, LocalErasures local, PeerCalls peers, Authorizer authorizer, Executor background) {
+        this.node = node;
+        this.authorizer = authorizer;
+        this.background = background;
+        this.checks = new BrokerChecks(node, local, peers, background);
+        this.driver = new ErasureDriver(node, checks);
+        NodeRuntime runtime = node.metadata().runtime();
+        this.requestThread =
+                runtime.pool("braid-erasure-request", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS));
+        this.driverThread = runtime.pool("braid-erasure-driver", 1, 60, new ArrayBlockingQueue<>(1));
+    }
+
+    @Override
+    public void addTo(HandlerTable.Builder table) {
+        ReceiptRequests receipts = new ReceiptRequests(node, authorizer);
+        table.vendor(
+                OperatorApis.api(OperatorApis.ERASE),
+                new Handler<EraseRequest, EraseResponse>(
+                        requestThread,
+                        (caller, request) -> new NewErasure(node, authorizer, caller, request).run(),
+                        EraseResponse::new));
+        table.vendor(
+                OperatorApis.api(OperatorApis.LIST_ERASURES),
+                new Handler<>(
+                        background,
+                        receipts::list,
+                        (error, message) -> new ErasuresResponse(OperatorApis.LIST_ERASURES, error, message)));
+        table.vendor(
+                OperatorApis.api(OperatorApis.ALTER_ERASURES),
+                new Handler<AlterErasuresRequest, ErasuresResponse>(
+                        requestThread,
+                        (caller, request) -> receipts.alter(request),
+                        (error, message) -> new ErasuresResponse(OperatorApis.ALTER_ERASURES, error, message)));
+    }
+
+    @Override
+    public void addTo(PeerHandlers handlers) {
+        handlers.respond(ReplicationApis.CHECK_ERASURES, CheckErasuresRequest.class, checks::serve);
+    }
+
+    @Override
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(TICK_MS, () -> {
+            if (driver.isDue() && driving.compareAndSet(false, true)) {
+                var unused = CompletableFuture.runAsync(driver::run, driverThread)
+                        .whenComplete((done, failure) -> driving.set(false));
+            }
+        });
+    }
+
+    /** Counts on the driver only, so that the brokers' metrics add up. */
+    private long count(Predicate<Erasure> test) {
+        return driver.isChosen()
+                ? node.image().erasures().all().stream().filter(test).count()
+                : 0;
+    }
+
+    public long unfinished() {
+        return count(erasure -> !erasure.isFinished());
+    }
+
+    public long overdue() {
+        return count(erasure -> Receipts.isOverdue(erasure, node.nowMs()));
+    }
+
+    public long tooSlow() {
+        return driver.tooSlow();
+    }
+
+    /** Reports the erasures that an operator should know of, although they are on schedule. */
+    public static List<HealthIssue> issues(ClusterImage image) {
+        return image.erasures().blocksReadsIn(TopicScope.ALL)
+                ? List.of(new HealthIssue(
+                        "",
+                        false,
+                        "erasures",
+                        "readers of some topics wait until the restored cluster has erased their records again",
+                        "see braid erasures, and add --allow-reads if the readers cannot wait"))
+                : List.of();
+    }
+
+    @Override
+    public void close() {
+        requestThread.shutdownNow();
+        driverThread.shutdownNow();
+    }
+
+    private record Handler<Q extends ApiMessage, R extends ApiMessage>(
+            Executor thread, BiFunction<Caller, Q, R> operation, BiFunction<Errors, String, R> rejection)
+            implements RespondingHandler<Q, R> {
+        @Override
+        public CompletableFuture<R> respond(Caller caller, short version, Q request) {
+            try {
+                return CompletableFuture.supplyAsync(() -> run(caller, request), thread);
+            } catch (RejectedExecutionException e) {
+                return CompletableFuture.completedFuture(rejection.apply(
+                        Errors.THROTTLING_QUOTA_EXCEEDED, "too many erasure requests are waiting; try again later"));
+            }
+        }
+
+        private R run(Caller caller, Q request) {
+            try {
+                return operation.apply(caller, request);
+            } catch (ApiException e) {
+                return rejection.apply(Errors.forException(e), e.getMessage());
+            }
+        }
+
+        @Override
+        public R failure(short version, Q request, Errors error) {
+            return rejection.apply(error, error.message());
+        }
+    }
+}

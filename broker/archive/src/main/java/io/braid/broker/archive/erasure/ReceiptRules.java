@@ -1,0 +1,170 @@
+package io.braid.broker.archive.erasure;
+
+import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
+import io.braid.broker.operator.Receipts;
+import io.braid.broker.peer.CheckErasuresResponse.Finding;
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureStep;
+import io.braid.image.ErasureTarget;
+import io.braid.image.MetadataRecord.ErasureProgressed;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+
+/**
+ * Derives receipts from one round of observations. Pure.
+ *
+ * <p>Records flow from replicas to the archive and to restore points, and from there to second stores. A location is
+ * therefore complete only if it was observed after its sources were complete. Replicas also copy from each other, so
+ * all brokers must be clean in two consecutive rounds.
+ *
+ * @param image the metadata before the observations
+ * @param findings by broker and erasure id; lacks the brokers that did not respond
+ * @param settled whether every shard had a leader, and no replica or leader changed during the round
+ * @param store empty if the cluster has no object store
+ */
+record ReceiptRules(
+        ClusterImage image,
+        Map<Integer, Map<Long, Finding>> findings,
+        boolean settled,
+        Optional<Store> store,
+        long nowMs) {
+    static final String BROKER = "broker ";
+    static final String DEAD_LETTERS = "dead letters";
+    static final String ARCHIVE = "archive";
+    static final String RESTORE_POINTS = "restore points";
+    static final String SECOND_STORE = "second store ";
+
+    private static final String UNSETTLED = "a shard is offline or changing";
+    private static final String AFTER_REPLICAS = "waits for the replicas";
+
+    /**
+     * The state of the object store, which was read after the brokers had responded.
+     *
+     * @param copies the time of each second store's oldest point, by URL
+     * @param removedShard a removed shard that still has objects
+     * @param failure the reason why the store could not be read, or ""
+     */
+    record Store(PointIndex index, Map<String, Long> copies, OptionalInt removedShard, String failure) {}
+
+    /** Returns the lines that have changed, if any. */
+    Optional<ErasureProgressed> update(Erasure erasure) {
+        Map<String, String> obstacles = new LinkedHashMap<>();
+        if (!erasure.hasEnded(Erasure.REPLICAS)) {
+            addReplicas(erasure, obstacles);
+        }
+        store.ifPresent(state -> addStores(erasure, state, obstacles));
+        image.erasures().standbys().stream()
+                .filter(standby -> standby.copies(erasure)
+                        && erasure.step(standby.location()).isEmpty())
+                .forEach(standby -> obstacles.put(
+                        standby.location(),
+                        "the link has not fetched the erasure; it may be paused, disconnected, promoted or deleted"));
+        List<ErasureStep> changed = new ArrayList<>();
+        obstacles.forEach((location, obstacle) -> {
+            ErasureStep step = obstacle.isEmpty()
+                    ? ErasureStep.complete(location, completionMs(location))
+                    : ErasureStep.pending(location, obstacle);
+            if (erasure.step(location)
+                    .filter(old -> old.isAbandoned() || old.obstacle().equals(step.obstacle()))
+                    .isEmpty()) {
+                changed.add(step);
+            }
+        });
+        erasure.steps().stream()
+                .filter(step -> step.isPending()
+                        && step.location().startsWith(BROKER)
+                        && !obstacles.containsKey(step.location()))
+                .forEach(step -> changed.add(
+                        new ErasureStep(step.location(), nowMs, "the broker was removed first; destroy its disks")));
+        boolean complete = erasure.withSteps(changed, false).steps().stream().noneMatch(ErasureStep::isPending);
+        return Optional.of(new ErasureProgressed(erasure.id(), changed, complete))
+                .filter(report -> complete || !changed.isEmpty());
+    }
+
+    /** The replicas' time must not precede any existing point, which may be from a broker with a fast clock. */
+    private long completionMs(String location) {
+        return store.filter(state -> location.equals(Erasure.REPLICAS)).stream()
+                .flatMap(state -> state.index().all().stream())
+                .mapToLong(PointId::timeMs)
+                .reduce(nowMs, Math::max);
+    }
+
+    private void addReplicas(Erasure erasure, Map<String, String> obstacles) {
+        boolean confirmed = true;
+        for (BrokerImage broker : image.brokers()) {
+            String obstacle = obstacle(broker, erasure, Finding::replicaObstacle);
+            obstacles.put(BROKER + broker.id(), obstacle);
+            confirmed &= obstacle.isEmpty() && erasure.hasEnded(BROKER + broker.id());
+        }
+        String obstacle = !confirmed
+                ? "waits until all brokers are clean at the same time"
+                : !settled ? UNSETTLED : store.map(Store::failure).orElse("");
+        obstacles.put(Erasure.REPLICAS, obstacle);
+        if (erasure.targets().stream().anyMatch(target -> target.kind() == ErasureTarget.Kind.DEAD_LETTERS)) {
+            obstacles.put(DEAD_LETTERS, obstacle.isEmpty() ? "" : AFTER_REPLICAS);
+        }
+    }
+
+    private String obstacle(BrokerImage broker, Erasure erasure, Function<Finding, String> part) {
+        if (broker.fenced()) {
+            return "broker " + broker.id() + " is offline; start it, or remove it and destroy its disks";
+        }
+        Finding finding = findings.getOrDefault(broker.id(), Map.of()).get(erasure.id());
+        return finding == null ? "broker " + broker.id() + " has not responded" : part.apply(finding);
+    }
+
+    private void addStores(Erasure erasure, Store state, Map<String, String> obstacles) {
+        long cleanMs = erasure.step(Erasure.REPLICAS).map(ErasureStep::endedMs).orElse(-1L);
+        if (!erasure.hasEnded(ARCHIVE)) {
+            obstacles.put(ARCHIVE, cleanMs < 0 ? AFTER_REPLICAS : archiveObstacle(erasure, state));
+        }
+        String points = state.failure().isEmpty() ? pointObstacle(state.index(), cleanMs) : state.failure();
+        obstacles.put(RESTORE_POINTS, points);
+        state.copies()
+                .forEach((url, oldestMs) -> obstacles.put(
+                        SECOND_STORE + url,
+                        cleanMs < 0
+                                ? AFTER_REPLICAS
+                                : oldestMs <= cleanMs
+                                        ? "it has restore points from before " + Receipts.time(cleanMs + 999)
+                                                + "; release their holds there, and run braid backup copy --expire"
+                                        : points.isEmpty() ? "" : "waits for the restore points"));
+    }
+
+    private String archiveObstacle(Erasure erasure, Store state) {
+        if (state.removedShard().isPresent()) {
+            return "the objects of the removed shard " + state.removedShard().getAsInt() + " are not deleted yet";
+        }
+        return image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .map(broker -> obstacle(broker, erasure, Finding::archiveObstacle))
+                .filter(obstacle -> !obstacle.isEmpty())
+                .findFirst()
+                .orElse(settled ? state.failure() : UNSETTLED);
+    }
+
+    private String pointObstacle(PointIndex index, long cleanMs) {
+        for (Hold hold : index.holds()) {
+            if ((cleanMs < 0 || hold.point().timeMs() <= cleanMs) && hold.untilMs() > nowMs) {
+                return "the hold " + hold.name() + " keeps restore point "
+                        + hold.point().name() + "; run braid backup release " + hold.name();
+            }
+        }
+        return cleanMs < 0
+                ? AFTER_REPLICAS
+                : index.all().stream()
+                        .filter(point -> point.timeMs() <= cleanMs)
+                        .reduce((older, newer) -> newer)
+                        .map(point -> "the restore points up to " + point.name() + " have not expired yet")
+                        .orElse("");
+    }
+}

@@ -1,0 +1,95 @@
+package io.braid.broker.http.cluster;
+
+import io.braid.broker.http.Response;
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
+import io.braid.broker.http.api.DryRun;
+import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.JsonInput;
+import io.braid.broker.http.api.ListPage;
+import io.braid.broker.http.api.Paging;
+import io.braid.broker.http.api.Route;
+import io.braid.broker.operations.RequestSender;
+import io.braid.broker.operator.AlterErasuresRequest;
+import io.braid.broker.operator.AlterErasuresRequest.Action;
+import io.braid.broker.operator.EraseResponse;
+import io.braid.broker.operator.ErasuresResponse;
+import io.braid.broker.operator.ListErasuresRequest;
+import io.braid.broker.operator.Receipts;
+import io.braid.image.Erasure;
+import io.braid.protocol.json.Fields;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** The routes that start erasures and show their receipts. Keys appear only in bodies, because URLs are logged. Thread-safe. */
+public record ErasureRoutes(Cluster cluster) {
+    private static final String PATH = "/v1/erasures";
+
+    public List<Route> routes() {
+        return List.of(
+                Route.post(PATH, this::erase, DryRun.PARAMETER),
+                Route.get(PATH, this::list, "after", "limit"),
+                Route.get(
+                        PATH + "/{erasure}",
+                        call -> receipt(call, new ListErasuresRequest(call.path("erasure"), "", 1))),
+                Route.post(PATH + "/{erasure}/cancel", call -> alter(call, Action.CANCEL)),
+                Route.post(PATH + "/{erasure}/start", call -> alter(call, Action.START)),
+                Route.post(PATH + "/{erasure}/abandon", call -> alter(call, Action.ABANDON), "location"));
+    }
+
+    private CompletableFuture<Response> erase(Call call) {
+        if (!cluster.authorizer().quietly().allowsOnSome(call.caller(), AclOperation.DELETE, ResourceType.TOPIC)) {
+            cluster.authorizeOnCluster(call, AclOperation.DELETE); // before the body is buffered
+        }
+        boolean dryRun = DryRun.isRequested(call);
+        long id = call.client().runtime().randomUuid().getMostSignificantBits();
+        return call.content()
+                .get()
+                .thenApply(body -> JsonInput.stream(body, parser -> EraseBody.read(parser, id, dryRun)))
+                .thenCompose(request -> broker(call).call(request, EraseResponse.class))
+                .thenApply(response -> dryRun ? Response.json(Receipts.preview(response)) : accepted(call, response));
+    }
+
+    private static Response accepted(Call call, EraseResponse response) {
+        Erasure erasure = response.receipt().orElseThrow();
+        return Response.json(HttpResponseStatus.ACCEPTED, fields(call, erasure).with("warnings", response.warnings()))
+                .with("Location", PATH + "/" + erasure.request().name());
+    }
+
+    private CompletableFuture<Response> list(Call call) {
+        Paging paging = Paging.of(call.query());
+        return broker(call)
+                .call(new ListErasuresRequest("", paging.after(), paging.limit()), ErasuresResponse.class)
+                .thenApply(page -> new ListPage<>(page.receipts(), page.next())
+                        .toResponse("erasures", erasure -> fields(call, erasure)));
+    }
+
+    private CompletableFuture<Response> alter(Call call, Action action) {
+        return receipt(
+                call,
+                new AlterErasuresRequest(
+                        action, call.path("erasure"), call.query().text("location", "")));
+    }
+
+    private CompletableFuture<Response> receipt(Call call, ApiMessage request) {
+        if (call.path("erasure").isEmpty()) {
+            throw HttpError.invalid("the path lacks the id of an erasure");
+        }
+        return broker(call)
+                .call(request, ErasuresResponse.class)
+                .thenApply(response ->
+                        Response.json(fields(call, response.receipts().get(0))));
+    }
+
+    private static Fields fields(Call call, Erasure erasure) {
+        return Receipts.fields(erasure, call.client().runtime().wallMs());
+    }
+
+    private RequestSender broker(Call call) {
+        return call.client().broker(cluster.nodeId());
+    }
+}

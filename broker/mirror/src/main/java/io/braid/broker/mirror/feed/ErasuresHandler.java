@@ -1,0 +1,120 @@
+package io.braid.broker.mirror.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.braid.broker.access.Caller;
+import io.braid.broker.feed.FeedApis;
+import io.braid.broker.feed.SyncErasuresRequest;
+import io.braid.broker.feed.SyncErasuresResponse;
+import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.Limits;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureStep;
+import io.braid.image.ErasureTarget;
+import io.braid.image.MetadataRecord.ErasureProgressed;
+import io.braid.image.Standby;
+import io.braid.image.TopicScope;
+import io.braid.protocol.text.ControlCharacters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Handles SyncErasures. It requires READ, because the response has the hashes of keys. */
+final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasuresResponse> {
+    private static final long PAGE_BYTES = 1 << 20;
+    private static final int MAX_NAME_CHARS = 600;
+
+    ErasuresHandler(FeedHandlers node) {
+        super(node, AclOperation.READ);
+    }
+
+    @Override
+    CompletableFuture<SyncErasuresResponse> respond(Caller caller, SyncErasuresRequest request, Prefixes prefixes) {
+        ClusterImage image = node.metadata().image();
+        if (image.metadataVersion() < MetadataVersion.ERASURES) {
+            return CompletableFuture.completedFuture(new SyncErasuresResponse());
+        }
+        if (request.standby().isEmpty()
+                || request.outcomes().size() > FeedApis.PAGE_ITEMS
+                || request.prefixes().size() > Limits.MAX_MIRROR_PREFIXES
+                || Stream.concat(Stream.of(request.standby()), prefixes.stream())
+                        .anyMatch(name -> name.length() > MAX_NAME_CHARS)) {
+            return CompletableFuture.completedFuture(new SyncErasuresResponse(Errors.INVALID_REQUEST));
+        }
+        // The suffix depends on the link's secret id, so another client cannot report for this location.
+        String suffix = UUID.nameUUIDFromBytes(request.linkId().toString().getBytes(UTF_8))
+                .toString()
+                .substring(24);
+        Standby standby = new Standby(
+                request.linkId(),
+                Standby.LOCATION_PREFIX + ControlCharacters.escape(request.standby()) + "/" + suffix,
+                prefixes.stream().map(TopicScope::prefix).toList());
+        List<ErasureProgressed> reports = request.outcomes().stream()
+                .flatMap(outcome -> report(image, standby, outcome).stream())
+                .toList();
+        return submitUnless(image.erasures().standbys().contains(standby), new Command.AlterStandby(standby))
+                .thenCompose(registered -> registered.ok()
+                        ? submitUnless(reports.isEmpty(), new Command.ReportErasures(Erasure.State.RUNNING, reports))
+                        : CompletableFuture.completedFuture(registered))
+                .thenApplyAsync(
+                        result -> result.ok()
+                                ? page(standby, Set.copyOf(request.wanted()))
+                                : new SyncErasuresResponse(result.error()),
+                        node.background());
+    }
+
+    private CompletableFuture<CommandResult> submitUnless(boolean needless, Command command) {
+        return needless
+                ? CompletableFuture.completedFuture(CommandResult.done(0))
+                : node.metadata().submit(command);
+    }
+
+    private Optional<ErasureProgressed> report(
+            ClusterImage image, Standby standby, SyncErasuresRequest.Outcome outcome) {
+        ErasureStep step = new ErasureStep(
+                standby.location(),
+                outcome.ended() ? node.metadata().runtime().wallMs() : -1,
+                ControlCharacters.escape(outcome.obstacle()));
+        return image.erasures()
+                .get(outcome.id())
+                .filter(standby::copies)
+                .filter(erasure -> erasure.step(step.location())
+                        .filter(old -> old.obstacle().equals(step.obstacle()))
+                        .isEmpty())
+                .map(erasure -> new ErasureProgressed(erasure.id(), List.of(step), false));
+    }
+
+    private SyncErasuresResponse page(Standby standby, Set<Long> wanted) {
+        List<Erasure> running = node.metadata().image().erasures().pending().stream()
+                .filter(standby::copies)
+                .toList();
+        List<Erasure> page = new ArrayList<>();
+        long bytes = 0;
+        for (Erasure erasure : running) {
+            if (bytes < PAGE_BYTES && wanted.contains(erasure.id())) {
+                page.add(erasure.with(
+                        erasure.state(),
+                        erasure.targets().stream()
+                                .filter(target -> target.kind() == ErasureTarget.Kind.KEYS
+                                        || standby.scopes().stream().anyMatch(scope -> scope.contains(target.name())))
+                                .toList()));
+                bytes += erasure.bytes();
+            }
+        }
+        return new SyncErasuresResponse(running.stream().map(Erasure::id).toList(), page);
+    }
+
+    @Override
+    public SyncErasuresResponse failure(short version, SyncErasuresRequest request, Errors error) {
+        return new SyncErasuresResponse(error);
+    }
+}

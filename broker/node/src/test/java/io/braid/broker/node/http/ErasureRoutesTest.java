@@ -1,0 +1,103 @@
+package io.braid.broker.node.http;
+
+import static io.braid.broker.node.Limit.Kind.STATE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.node.Limit;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
+import io.braid.controller.ErasureDecisions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ErasureRoutesTest {
+    private static final String PATH = "/v1/erasures";
+
+    private static TestNode node;
+    private static TestHttpClient http;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        node = TestNode.start(dir, "shards.per.pool", "1");
+        http = new TestHttpClient(node.adminAddress());
+        try (Admin admin = node.admin();
+                var producer = node.producer()) {
+            admin.createTopics(List.of(new NewTopic("t", 2, (short) 1).configs(Map.of("key.index", "true"))))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("t", "alice".getBytes(UTF_8), new byte[1]))
+                    .get();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void keyIsHiddenImmediatelyAndAbsentFromTheReceipt() throws Exception {
+        String body = "{\"topic\": \"t\", \"keys\": [\"alice\", 7, {\"base64\": \"YWxpY2U=\"}], \"deadline\": \"25d\"}";
+        assertThat(http.post(PATH + "?dryRun", body).text()).contains("2 keys of the topic t (searching 1 record)");
+        await().until(() -> http.get("/v1/topics/t/keys/alice").status() == 200);
+
+        TestHttpClient.Reply accepted = http.post(PATH, body);
+
+        assertThat(accepted.status()).isEqualTo(202);
+        assertThat(http.get("/v1/topics/t/keys/alice").status()).isEqualTo(404);
+        String receipt = accepted.header("Location");
+        assertThat(http.get(receipt).text()).contains("running", "outOfReach").doesNotContain("alice");
+        assertThat(http.post(receipt + "/cancel", "{}").text()).contains("has already started");
+        assertThat(http.get(PATH + "/0").status()).isEqualTo(404);
+
+        assertThat(http.post(PATH, "{\"topic\": \"typo\"}").text()).contains("check the spelling");
+        JsonNode first = http.get(PATH + "?limit=1").json();
+        JsonNode second =
+                http.get(PATH + "?after=" + first.path("next").asText()).json();
+        assertThat(List.of(first, second))
+                .flatMap(page -> page.findValuesAsText("topic"))
+                .containsExactlyInAnyOrder("typo", "t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'topic':'t','key':'a'",
+                "'topic':'t','keys':[]",
+                "'topic':'t','keys':null",
+                "'topic':'t','keys':[1.5]",
+                "'topic':'t','keys':[{'base64':'?'}]",
+                "'topic':'t','deadline':'25'",
+                "'topic':'t','prefix':'t'",
+                "'topic':'t*'",
+                "'prefix':''",
+                "'prefix':'t','keys':['a']"
+            })
+    void mistakeErasesNothing(String fields) throws Exception {
+        assertThat(http.post(PATH, "{" + fields.replace('\'', '"') + "}").status())
+                .isEqualTo(400);
+        assertThat(http.get("/v1/topics/t").status()).isEqualTo(200);
+    }
+
+    @Test
+    @Limit(kind = STATE, of = "Keys in one erasure", value = ErasureDecisions.MAX_KEYS, error = "`INVALID_REQUEST`")
+    void furtherKeyIsRejected() throws Exception {
+        String body = "{\"topic\": \"t\", \"keys\": [0" + ",1".repeat(ErasureDecisions.MAX_KEYS - 1);
+
+        assertThat(http.post(PATH + "?dryRun", body + "]}").status()).isEqualTo(200);
+        assertThat(http.post(PATH, body + ",2]}").text()).contains("at most 100000 keys");
+    }
+}

@@ -1,0 +1,48 @@
+package io.braid.cli.erase;
+
+import io.braid.broker.operator.ErasuresResponse;
+import io.braid.broker.operator.ListErasuresRequest;
+import io.braid.broker.operator.Receipts;
+import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorCommand;
+import io.braid.image.Erasure;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+
+/** Base class of the commands that print a receipt. */
+abstract class ReceiptCommand extends OperatorCommand {
+    private static final long POLL_MS = 500;
+
+    @Option(
+            names = "--wait",
+            description = "Wait until the erasure has ended or is overdue. Exits with 1 unless it is complete.")
+    boolean waits;
+
+    static Erasure fetch(OperatorClient client, String id) throws IOException, InterruptedException {
+        return client.send(new ListErasuresRequest(id, "", 1), ErasuresResponse.class)
+                .receipts()
+                .get(0);
+    }
+
+    void show(OperatorClient client, Erasure known) throws IOException, InterruptedException {
+        Erasure erasure = known;
+        String id = known.request().name();
+        if (waits && !known.isFinished()) {
+            problem("waiting for erasure " + id + ", which continues if you interrupt this command");
+        }
+        while (waits && !erasure.isFinished() && !Receipts.isOverdue(erasure, System.currentTimeMillis())) {
+            Thread.sleep(POLL_MS);
+            erasure = fetch(client, id);
+        }
+        long nowMs = System.currentTimeMillis();
+        print(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs));
+        if (!json()) {
+            erasure.steps()
+                    .forEach(step -> text("  " + step.location() + ": " + Receipts.state(step)
+                            + (step.isPending() ? "" : " at " + Receipts.time(step.endedMs()))
+                            + (step.obstacle().isEmpty() ? "" : ": " + step.obstacle())));
+            text("  out of Braid's reach: " + Receipts.OUT_OF_REACH);
+        }
+        failUnless(!waits || Receipts.state(erasure, nowMs).equals("complete"));
+    }
+}

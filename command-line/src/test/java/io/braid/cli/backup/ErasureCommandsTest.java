@@ -1,0 +1,218 @@
+package io.braid.cli.backup;
+
+import static io.braid.cli.backup.BackupSupport.WAIT;
+import static io.braid.cli.backup.BackupSupport.braid;
+import static io.braid.cli.backup.BackupSupport.failure;
+import static io.braid.cli.backup.BackupSupport.read;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestNode;
+import io.braid.cli.CommandLineRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Erases records whose values contain {@link #SECRET}, and follows them into dead letters, backups and a standby. */
+@Timeout(180)
+class ErasureCommandsTest {
+    private static final String SECRET = "s3cr3t";
+    private static final String KEY = SECRET + "-key";
+    private static final String NOW = " --deadline 1ms --yes";
+
+    @TempDir
+    Path dir;
+
+    private TestNode start(String name, String... more) throws Exception {
+        return TestNode.start(
+                dir.resolve(name),
+                Stream.concat(Stream.of("shards.per.pool", "1", "offsets.topic.num.partitions", "1"), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    private TestNode startWithStore(String name) throws Exception {
+        return start(
+                name,
+                BackupSupport.settings(
+                        Files.createDirectories(dir.resolve(name + "-store")),
+                        "shards.per.pool",
+                        "1",
+                        "backup.retention.ms",
+                        "2000",
+                        "remote.storage.delete.grace.ms",
+                        "100"));
+    }
+
+    private static void write(TestNode node, String topic, String... lines) {
+        braid(node, "topics create " + topic + " --if-not-exists --partitions 1");
+        assertThat(CommandLineRun.withInput(
+                                String.join("\n", lines), "produce", topic, "-K", "=", "--bootstrap", node.bootstrap())
+                        .code())
+                .isZero();
+    }
+
+    private static String erase(TestNode node, String arguments) {
+        return braid(node, "erase " + arguments).split("[= ]", -1)[1];
+    }
+
+    private static void awaitReceipt(TestNode node, String id, String... parts) {
+        WAIT.pollInterval(Duration.ofMillis(200))
+                .untilAsserted(() -> assertThat(CommandLineRun.of("erasures", id, "--bootstrap", node.bootstrap())
+                                .out())
+                        .contains(parts));
+    }
+
+    private void assertNoSecretIn(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(dir.resolve(name))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(new String(Files.readAllBytes(file), ISO_8859_1).contains(SECRET))
+                        .as(file.toString())
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void noRestoreRevivesRecordsWhileAHoldOrASecondStoreDelaysTheReceipt() throws Exception {
+        Path vault = Files.createDirectory(dir.resolve("vault"));
+        String copy = "backup copy --from file://" + dir.resolve("node-store") + " --to file://" + vault;
+        try (TestNode node = startWithStore("node")) {
+            write(node, "orders", KEY + "=" + SECRET, "other=kept");
+            write(node, "user.1", "k=" + SECRET);
+            braid(node, "storage upload");
+            WAIT.untilAsserted(() -> braid(node, "backup hold audit " + BackupSupport.create(node)));
+            write(node, "orders", KEY + "=" + SECRET);
+            braid(node, "topics delete user.1");
+            Path keys = Files.writeString(dir.resolve("keys.csv"), "name;id\r\nx;" + KEY + "\r\n", UTF_16);
+            assertThat(failure("erase orders --key a --bootstrap " + node.bootstrap()))
+                    .contains("1 key of the topic orders (searching 3 records)", "--yes");
+
+            String ofKey = erase(node, "orders --column id --keys-file " + keys + NOW);
+            String ofTopic = erase(node, "--prefix user." + NOW);
+
+            braid(copy);
+            assertThat(failure("topics restore user.1 --bootstrap " + node.bootstrap()))
+                    .contains(ofTopic);
+            braid(node, "topics restore orders --to old");
+            assertThat(read(node, "old", 0)).isEqualTo(Map.of(1L, "kept"));
+            awaitReceipt(node, ofKey, "state=overdue", "replicas: complete", "the hold audit keeps");
+            awaitReceipt(node, ofTopic, "replicas: complete");
+            assertThat(CommandLineRun.of("health", "--bootstrap", node.bootstrap())
+                            .out())
+                    .contains("status=unhealthy", "overdue: 2");
+            braid(BackupSupport.restore(vault, Files.createDirectory(dir.resolve("new-store")), dir.resolve("new")));
+
+            braid(node, "backup release audit");
+            try (TestNode restored = startWithStore("new")) {
+                write(restored, "orders", KEY + "=later");
+                assertThat(read(restored, "orders", 0)).isEqualTo(Map.of(1L, "kept", 2L, "later"));
+                assertThat(braid(restored, "topics list")).doesNotContain("user.1");
+            }
+            awaitReceipt(node, ofKey, "restore points: complete", "run braid backup copy --expire");
+            braid("backup release audit --from file://" + vault);
+            WAIT.untilAsserted(() -> braid(node, "backup hold clean " + BackupSupport.create(node)));
+            braid(copy + " --expire --set backup.retention.ms=1");
+            awaitReceipt(node, ofKey, "state=complete");
+        }
+        assertNoSecretIn("node");
+    }
+
+    @Test
+    void standbyWaitsCanCancelAndSparesItsOwnAndLaterTopics() throws Exception {
+        try (TestNode east = start("east");
+                TestNode west = start("west")) {
+            write(east, "orders", KEY + "=" + SECRET, "other=kept");
+            write(east, "user.1", "k=" + SECRET);
+            write(west, "user.local", "k=kept");
+            braid(west, "mirror create east --from " + east.bootstrap());
+            WAIT.until(() -> braid(west, "topics list").contains("user.1")
+                    && !read(west, "user.1", 0).isEmpty());
+            braid(west, "mirror pause east");
+
+            String ofKey = erase(east, "orders --key " + KEY + NOW);
+            String ofTopic = erase(east, "--prefix user." + NOW);
+
+            write(east, "user.2", "k=later");
+            awaitReceipt(east, ofKey, "replicas: complete", "may be paused");
+            braid(west, "mirror resume east");
+            awaitReceipt(east, ofTopic, "unless you cancel it there");
+            braid(west, "erasures --cancel " + ofTopic);
+            awaitReceipt(east, ofTopic, "canceled there");
+            assertThat(read(west, "user.1", 0)).containsValue(SECRET);
+            assertThat(failure("erase orders --yes --bootstrap " + west.bootstrap()))
+                    .contains("link's source");
+            braid(west, "erasures --start " + ofTopic);
+            braid(west, "erasures --start " + ofKey);
+            awaitReceipt(east, ofTopic, "state=complete");
+            awaitReceipt(east, ofKey, "state=complete");
+            write(east, "orders", "other=later");
+            WAIT.until(() -> read(west, "orders", 0), Map.of(1L, "kept", 2L, "later")::equals);
+            assertThat(braid(west, "topics list"))
+                    .contains("user.local", "user.2")
+                    .doesNotContain("user.1");
+        }
+        assertNoSecretIn("east");
+        assertNoSecretIn("west");
+    }
+
+    @Test
+    void deadLettersAreErasedAndNotWrittenAgain() throws Exception {
+        try (TestNode node = start("node")) {
+            write(node, "jobs", KEY + "=" + SECRET, "other=kept");
+            write(node, "user.1", "k=" + SECRET);
+            reject(node, "a", "jobs,user.1", 3);
+            reject(node, "b", "dlq.a", 3);
+
+            erase(node, "jobs --yes --key " + KEY);
+            reject(node, "c", "jobs", 2);
+            awaitReceipt(node, erase(node, "user.1" + NOW), "state=complete", "dead letters: complete");
+
+            assertThat(read(node, "dlq.a", 0).values()).containsExactly("kept");
+            assertThat(read(node, "dlq.b", 0).values()).containsExactly("kept");
+        }
+        assertNoSecretIn("node");
+    }
+
+    private static void reject(TestNode node, String group, String topics, long records) {
+        TopicPartition letters = new TopicPartition("dlq." + group, 0);
+        braid(
+                node,
+                "topics create " + letters.topic()
+                        + " --partitions 1 --config errors.deadletterqueue.group.enable=true");
+        braid(
+                node,
+                "queues configure " + group
+                        + " --config share.auto.offset.reset=earliest --config errors.deadletterqueue.copy.record.enable=true --config errors.deadletterqueue.topic.name="
+                        + letters.topic());
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                node.bootstrap(),
+                "group.id",
+                group,
+                "share.acknowledgement.mode",
+                "explicit",
+                "fetch.max.wait.ms",
+                20);
+        try (var worker = new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+                var consumer = node.consumer()) {
+            worker.subscribe(List.of(topics.split(",")));
+            WAIT.until(() -> {
+                worker.poll(Duration.ofMillis(50))
+                        .forEach(record -> worker.acknowledge(record, AcknowledgeType.REJECT));
+                return consumer.endOffsets(List.of(letters)).get(letters) == records;
+            });
+        }
+    }
+}
