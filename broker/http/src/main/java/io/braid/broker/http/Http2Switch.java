@@ -27,7 +27,7 @@ final class Http2Switch extends ByteToMessageDecoder {
     private static final int PREFACE = 0x505249;
 
     /** The estimated heap of the codec and its header tables. */
-    private static final int CODEC_BYTES = 12 << 10;
+    private static final int CODEC_BYTES = 8 << 10;
 
     /** Netty's default of 200 in 30 s is too low for a proxy, which resets a stream for each browser that leaves. */
     private static final int MAX_RESETS_PER_SECOND = 2 * HttpLimits.MAX_HTTP2_STREAMS;

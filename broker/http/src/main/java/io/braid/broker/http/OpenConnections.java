@@ -35,6 +35,9 @@ final class OpenConnections {
     /** The estimated heap of a connection that has received nothing. */
     private static final int CONNECTION_BYTES = 3 << 10;
 
+    /** The estimated heap of an HTTP/2 stream, apart from its headers. */
+    private static final int STREAM_BYTES = 1 << 10;
+
     private final int maxConnections;
     private final int descriptorShare;
     private final long maxIdleBytes;
@@ -52,7 +55,7 @@ final class OpenConnections {
 
     private static final class Usage {
         final InetAddress address;
-        int bytes = CONNECTION_BYTES;
+        int bytes;
         /** The number of admitted requests. */
         int requests;
 
@@ -82,6 +85,7 @@ final class OpenConnections {
     void add(Channel channel) {
         Usage usage = new Usage(((InetSocketAddress) channel.remoteAddress()).getAddress());
         boolean socket = channel instanceof SocketChannel;
+        usage.bytes = socket ? CONNECTION_BYTES : STREAM_BYTES;
         open.put(channel, usage);
         sockets.addAndGet(socket ? 1 : 0);
         list(channel, usage);

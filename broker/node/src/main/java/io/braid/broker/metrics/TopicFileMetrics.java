@@ -27,7 +27,9 @@ public final class TopicFileMetrics {
     /** Records a read by the calling thread. Event loops and shard threads should not wait for the disk. */
     public void onRead() {
         String thread = Thread.currentThread().getName();
-        if (thread.startsWith("braid-network") || thread.startsWith("admin-network")) {
+        if (thread.startsWith("braid-network")
+                || thread.startsWith("stream-network")
+                || thread.startsWith("admin-network")) {
             networkReads.increment();
         } else if (thread.startsWith("braid-shard-")) {
             shardReads.increment();

@@ -36,7 +36,7 @@ final class RecordBodies {
                         return CompletableFuture.completedFuture(elements);
                     };
                     return body.available() > LARGE_BODY_BYTES
-                            ? largeBodies.submit(call.caller().principal(), parsing)
+                            ? largeBodies.submit(call.holder(), parsing)
                             : parsing.get();
                 }));
     }

@@ -246,31 +246,41 @@ class StreamListenerTest {
         assertStatuses(
                 READER,
                 """
-    200 GET topics/chat%2E1/records/0/0
-    200 POST topics/chat.1/history {"key":"a"}
-    403 GET topics/chat.10/records
-    403 GET topics/other/records/0/0
-    403 POST topics/other/latest {"keys":["a"]}
-    403 POST topics/chat.1/records {"value":1}
-    403 POST queues/jobs/receive {"topic":"chat.1"}
-    """);
+                200 GET topics/chat%2E1/records/0/0
+                200 GET stream/chat/1
+                403 GET stream/chat/1/2
+                403 GET stream/chat.1
+                403 HEAD stream/other
+                403 POST stream/chat/1 1
+                403 PUT stream/chat/1
+                403 DELETE stream/chat/1
+                200 POST topics/chat.1/history {"key":"a"}
+                403 GET topics/chat.10/records
+                403 GET topics/other/records/0/0
+                403 POST topics/other/latest {"keys":["a"]}
+                403 POST topics/chat.1/records {"value":1}
+                403 POST queues/jobs/receive {"topic":"chat.1"}
+                """);
         assertStatuses(
                 "{'prefix':'chat.','operations':['write']}",
                 """
-    200 POST topics/chat.1/records {"key":"z","value":1}
-    404 POST topics/chat.2/records {"value":1}
-    403 POST topics/chats/records {"value":1}
-    403 POST topics/chat.1/records?valueSchema=other-value:1 {"value":1}
-    403 POST topics/chat.1/history {"key":"a"}
-    """);
+                200 POST topics/chat.1/records {"key":"z","value":1}
+                404 POST topics/chat.2/records {"value":1}
+                404 POST stream/chat/2 1
+                403 POST topics/chats/records {"value":1}
+                403 POST topics/chat.1/records?valueSchema=other-value:1 {"value":1}
+                403 POST topics/chat.1/history {"key":"a"}
+                """);
         assertStatuses(
                 "{'prefix':'chat.','operations':['read','write','create'],'groups':['jobs']}",
                 """
-    200 POST topics/chat.2/records {"value":1}
-    200 POST queues/jobs/receive {"topic":"chat.2","waitMs":0}
-    403 POST queues/jobs/receive {"topic":"other"}
-    403 POST queues/mail/acknowledge {"receipts":[]}
-    """);
+                200 POST topics/chat.2/records {"value":1}
+                201 PUT stream/chat/3 1
+                204 POST stream/chat/3 2
+                200 POST queues/jobs/receive {"topic":"chat.2","waitMs":0}
+                403 POST queues/jobs/receive {"topic":"other"}
+                403 POST queues/mail/acknowledge {"receipts":[]}
+                """);
     }
 
     @Test
@@ -279,20 +289,21 @@ class StreamListenerTest {
         assertStatuses(
                 claims,
                 """
-    200 GET topics/chat.1/keys/a
-    200 POST topics/chat.1/keys/a {"value":1}
-    400 POST topics/chat.1/keys/a {"key":"ab","value":1}
-    400 GET topics/chat.1/records?key=a&key=ab
-    403 GET topics/chat.1/keys/ab
-    403 GET topics/chat.1/records
-    403 GET topics/chat.1/records?key=a*
-    403 GET topics/chat.1/records?key=a&keyAs=hex
-    403 GET topics/chat.1/records/0/1
-    403 POST topics/chat.1/keys {"key":"ab","value":1}
-    403 POST topics/chat.1/records {"key":"ab","value":1}
-    403 POST topics/chat.1/latest {"keys":["ab"]}
-    403 POST queues/jobs/receive {"topic":"chat.1"}
-    """);
+                200 GET topics/chat.1/keys/a
+                200 POST topics/chat.1/keys/a {"value":1}
+                400 POST topics/chat.1/keys/a {"key":"ab","value":1}
+                400 GET topics/chat.1/records?key=a&key=ab
+                403 GET topics/chat.1/keys/ab
+                403 GET stream/chat/1?key=a
+                403 GET topics/chat.1/records
+                403 GET topics/chat.1/records?key=a*
+                403 GET topics/chat.1/records?key=a&keyAs=hex
+                403 GET topics/chat.1/records/0/1
+                403 POST topics/chat.1/keys {"key":"ab","value":1}
+                403 POST topics/chat.1/records {"key":"ab","value":1}
+                403 POST topics/chat.1/latest {"keys":["ab"]}
+                403 POST queues/jobs/receive {"topic":"chat.1"}
+                """);
         assertThat(http.get(RECORDS + "?key=a&access_token=" + token("app", claims))
                         .text())
                 .contains("first")
