@@ -23,6 +23,7 @@ prepare_machine() {
   jdk 17 > /dev/null || missing+=(openjdk-17-jdk-headless)
   # Debian installs its Kafka clients only for its own Python.
   /usr/bin/python3 -c 'import confluent_kafka, kafka' 2> /dev/null || missing+=(python3-confluent-kafka python3-kafka)
+  /usr/bin/python3 -c 'import jwt' 2> /dev/null || missing+=(python3-jwt)
   python3 -c 'import ensurepip' 2> /dev/null || missing+=(python3-venv)
 
   if [ "${#missing[@]}" -gt 0 ]; then

@@ -275,7 +275,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Repeats a script until it returns true. */
-    private void await(String description, String script, Object... arguments) {
+    void await(String description, String script, Object... arguments) {
         String onRenderedPage =
                 "if (window.renderedHash !== location.hash || !document.querySelector('main')) return false;" + script;
         try {

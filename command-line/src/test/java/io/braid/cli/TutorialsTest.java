@@ -52,7 +52,8 @@ class TutorialsTest {
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("../docs/tutorials"))) {
-            return files.sorted().toList();
+            // That page needs a browser, so LiveTextTutorialTest runs it.
+            return files.filter(page -> !page.endsWith("live-text.md")).sorted().toList();
         }
     }
 

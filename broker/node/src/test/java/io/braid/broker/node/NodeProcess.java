@@ -101,6 +101,11 @@ public final class NodeProcess implements AutoCloseable {
         return readyLine.replaceAll(".* admin=([^ ]*) .*", "$1");
     }
 
+    /** Returns the host and port of {@code stream.listener}. */
+    public String streamAddress() {
+        return readyLine.replaceAll(".* stream=([^ ]*) .*", "$1");
+    }
+
     /** Sends SIGKILL and waits until the process has exited. */
     public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
