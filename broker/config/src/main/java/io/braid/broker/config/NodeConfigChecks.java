@@ -95,6 +95,11 @@ final class NodeConfigChecks {
                     "maps ADMIN to " + admin + ", but the HTTP listener supports only PLAINTEXT or SSL");
         }
         ListenerConfig.ofStreams(values).ifPresent(this::streams);
+        for (ConfigKey<?> key : List.of(StreamKeys.TOKEN_KEYS_FILE, StreamKeys.ALLOWED_ORIGINS)) {
+            if (values.get(StreamKeys.LISTENER).isEmpty() && !values.text(key).isEmpty()) {
+                reject(key, "applies only to stream.listener, which is not set; set it too");
+            }
+        }
         List<String> prefixes = Stream.of(
                         clients.stream().map(Listener::name),
                         values.get(KafkaKeys.CONTROLLER_LISTENER_NAMES).stream(),
