@@ -11,6 +11,7 @@ import io.braid.broker.writer.StreamStore;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.protocol.network.RequestHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
@@ -21,32 +22,42 @@ record StreamWriting(SharedWriter writer, StreamStore store) {
         SharedWriter writer =
                 new SharedWriter(gateway, node.metadata()::image, new ProducerIds(node.id(), node.metadata())::next);
         StreamStore store = new StreamStore(
-                writer,
-                node.metadata(),
-                node.authorizer(),
-                node.pools().topicReaders(),
-                // Schemas are metadata, so their barrier covers topics too.
-                () -> node.schemas().catchUp().handle((table, failure) -> failure == null),
-                topic -> deleteExpired(node, topic),
-                name -> hasSizeLimit(node, name));
+                writer, node.metadata(), node.authorizer(), node.pools().topicReaders(), new Services(node, gateway));
         return new StreamWriting(writer, store);
     }
 
-    private static boolean hasSizeLimit(BrokerContext node, String topic) {
-        ClusterImage image = node.metadata().image();
-        ConfigKey<Integer> key = TopicDefaultKeys.MESSAGE_MAX_BYTES;
-        return node.values().isSet(key.name())
-                || image.config(ClusterImage.BROKER_RESOURCE, "").containsKey(key.name())
-                || image.config(ClusterImage.BROKER_RESOURCE, Integer.toString(node.id()))
-                        .containsKey(key.name())
-                || image.prefixRules().settings(topic, Configs.EMPTY).containsKey(TopicKeys.MAX_MESSAGE_BYTES.name());
-    }
-
-    private static CompletableFuture<?> deleteExpired(BrokerContext node, TopicImage topic) {
-        if (!node.config().topics().deleteEnabled()) {
-            throw Errors.TOPIC_DELETION_DISABLED.exception("stream " + topic.name()
-                    + " has expired, but delete.topic.enable=false keeps it; use another name");
+    private record Services(BrokerContext node, Gateway gateway) implements StreamStore.Node {
+        /** Schemas are metadata, so their barrier covers topics too. */
+        @Override
+        public CompletableFuture<Boolean> catchUp() {
+            return node.schemas().catchUp().handle((table, failure) -> failure == null);
         }
-        return StreamExpiry.delete(node.metadata(), List.of(topic.id()));
+
+        @Override
+        public RequestHandler broker(int id) {
+            return request -> gateway.forward(request, id);
+        }
+
+        @Override
+        public boolean hasSizeLimit(String topic) {
+            ClusterImage image = node.metadata().image();
+            ConfigKey<Integer> key = TopicDefaultKeys.MESSAGE_MAX_BYTES;
+            return node.values().isSet(key.name())
+                    || image.config(ClusterImage.BROKER_RESOURCE, "").containsKey(key.name())
+                    || image.config(ClusterImage.BROKER_RESOURCE, Integer.toString(node.id()))
+                            .containsKey(key.name())
+                    || image.prefixRules()
+                            .settings(topic, Configs.EMPTY)
+                            .containsKey(TopicKeys.MAX_MESSAGE_BYTES.name());
+        }
+
+        @Override
+        public CompletableFuture<?> deleteExpired(TopicImage topic) {
+            if (!node.config().topics().deleteEnabled()) {
+                throw Errors.TOPIC_DELETION_DISABLED.exception("stream " + topic.name()
+                        + " has expired, but delete.topic.enable=false keeps it; use another name");
+            }
+            return StreamExpiry.delete(node.metadata(), List.of(topic.id()));
+        }
     }
 }

@@ -28,6 +28,10 @@ final class Requests {
 
     /** Must be called on the sender's loop. Each request has a separate connection, so that none waits for another. */
     CompletableFuture<Reply> send(Sender from, ApiMessage body, int version, int sizeBytes) {
+        return send(gateway, from, body, version, sizeBytes);
+    }
+
+    CompletableFuture<Reply> send(RequestHandler to, Sender from, ApiMessage body, int version, int sizeBytes) {
         Caller caller = from.caller();
         ConnectionState connection = new ConnectionState(
                 connectionIds.incrementAndGet(),
@@ -37,7 +41,7 @@ final class Requests {
                 from.loop());
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         try {
-            gateway.handle(new RequestContext(
+            to.handle(new RequestContext(
                     connection, body.apiKey(), (short) version, caller.clientId(), body, sizeBytes, new Sink(reply)));
         } catch (RuntimeException e) {
             reply.completeExceptionally(e);

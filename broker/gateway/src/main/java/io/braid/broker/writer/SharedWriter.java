@@ -11,10 +11,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,6 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class SharedWriter {
     private static final int DELETE_VERSION = 6;
+    private static final int METADATA_VERSION = 12;
 
     private final Requests requests;
     private final Supplier<ClusterImage> images;
@@ -89,6 +94,16 @@ public final class SharedWriter {
                     .next();
             return succeeded(result.errorCode(), result.errorMessage(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
         });
+    }
+
+    /** Returns whether a broker's metadata has a topic. Must be called on the sender's loop. */
+    CompletableFuture<Boolean> isKnownTo(RequestHandler broker, Sender from, Uuid topicId) {
+        MetadataRequestData request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(List.of(new MetadataRequestTopic().setName(null).setTopicId(topicId)));
+        return requests.send(broker, from, request, METADATA_VERSION, 0)
+                .thenApply(reply -> ((MetadataResponseData) reply.body())
+                        .topics().stream().anyMatch(topic -> topic.errorCode() == Errors.NONE.code()));
     }
 
     private static boolean succeeded(short errorCode, String message, Errors tolerated) {

@@ -3,8 +3,10 @@ package io.braid.broker.writer;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
 import io.braid.protocol.stream.StreamStatus.Outcome;
@@ -15,9 +17,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 public final class StreamStore {
     private static final int MAX_CREATE_ATTEMPTS = 4;
+    private static final long DELETION_WAIT_MS = 2_000;
+    private static final long DELETION_POLL_MS = 10;
 
     /** The protocol's clients send a batch only once it exceeds 1 MiB, which is Kafka's default limit. */
     private static final String DEFAULT_MAX_MESSAGE_BYTES = Integer.toString(4 << 20);
@@ -37,30 +40,30 @@ public final class StreamStore {
     private final MetadataSource metadata;
     private final Authorizer authorizer;
     private final Executor topicReaders;
-    private final Supplier<CompletableFuture<Boolean>> catchUp;
-    private final Function<TopicImage, CompletableFuture<?>> deleteExpired;
-    private final Predicate<String> hasSizeLimit;
+    private final Node node;
 
-    /**
-     * @param catchUp returns true once this broker's metadata has all committed changes
-     * @param deleteExpired deletes the topic of an expired stream, which needs no permission
-     * @param hasSizeLimit returns whether an operator has configured the batch size for a topic name
-     */
+    /** The services of the node that are outside this module. Thread-safe. */
+    public interface Node {
+        /** Returns true once this broker's metadata has all committed changes. */
+        CompletableFuture<Boolean> catchUp();
+
+        /** Deletes the topic of an expired stream, which needs no permission. */
+        CompletableFuture<?> deleteExpired(TopicImage topic);
+
+        /** Returns whether an operator has configured the batch size for a topic name. */
+        boolean hasSizeLimit(String topic);
+
+        /** Returns a handler that forwards requests to one broker. */
+        RequestHandler broker(int id);
+    }
+
     public StreamStore(
-            SharedWriter writer,
-            MetadataSource metadata,
-            Authorizer authorizer,
-            Executor topicReaders,
-            Supplier<CompletableFuture<Boolean>> catchUp,
-            Function<TopicImage, CompletableFuture<?>> deleteExpired,
-            Predicate<String> hasSizeLimit) {
+            SharedWriter writer, MetadataSource metadata, Authorizer authorizer, Executor topicReaders, Node node) {
         this.writer = writer;
         this.metadata = metadata;
         this.authorizer = authorizer;
         this.topicReaders = topicReaders;
-        this.catchUp = catchUp;
-        this.deleteExpired = deleteExpired;
-        this.hasSizeLimit = hasSizeLimit;
+        this.node = node;
     }
 
     /** Returns a stream's topic, even if another node has only just created it. Checks neither permissions nor expiry. */
@@ -72,7 +75,7 @@ public final class StreamStore {
 
     /** Like {@link #find}, but always catches up with the controller first. */
     public CompletableFuture<Optional<TopicImage>> findLatest(Sender from, String name) {
-        return catchUp.get()
+        return node.catchUp()
                 .thenComposeAsync(
                         current -> {
                             if (!current) {
@@ -144,7 +147,7 @@ public final class StreamStore {
             if (attemptsLeft == 1) {
                 throw Errors.BROKER_NOT_AVAILABLE.exception("topic " + name + " is being deleted; retry later");
             }
-            CompletableFuture<?> deleted = result.topic() == null ? catchUp.get() : deleteExpired.apply(result.topic());
+            CompletableFuture<?> deleted = result.topic() == null ? node.catchUp() : node.deleteExpired(result.topic());
             return deleted.thenComposeAsync(
                     done -> create(from, creation, Optional.empty(), attemptsLeft - 1), from.loop());
         });
@@ -152,7 +155,7 @@ public final class StreamStore {
 
     private Map<String, String> configsOf(Creation creation) {
         Map<String, String> configs = creation.settings().toConfigs();
-        if (!hasSizeLimit.test(creation.name())) {
+        if (!node.hasSizeLimit(creation.name())) {
             configs.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, DEFAULT_MAX_MESSAGE_BYTES);
         }
         return configs;
@@ -210,16 +213,54 @@ public final class StreamStore {
                 ? find(from, name)
                         .thenCompose(topic -> topic.isPresent()
                                 ? writer.delete(from, name)
+                                        .thenCompose(existed -> awaitLeader(from, topic.get(), existed))
                                 : CompletableFuture.completedFuture(false))
                 : denied(AclOperation.DELETE, name);
     }
 
+    /** Waits briefly until the leader knows of a deletion. No node can serve the stream after that. */
+    private CompletableFuture<Boolean> awaitLeader(Sender from, TopicImage deleted, boolean result) {
+        CompletableFuture<Boolean> done =
+                metadata.runtime().completeOnTimeout(new CompletableFuture<>(), false, DELETION_WAIT_MS);
+        pollLeader(from, deleted, done);
+        return done.thenApplyAsync(confirmed -> result, from.loop());
+    }
+
+    private void pollLeader(Sender from, TopicImage deleted, CompletableFuture<Boolean> done) {
+        int leader = metadata.image()
+                .shard(deleted.shardOf(0))
+                .map(ShardImage::leader)
+                .orElse(ShardImage.NO_LEADER);
+        if (leader == ShardImage.NO_LEADER || done.isDone()) {
+            done.complete(false);
+            return;
+        }
+        var unused = writer.isKnownTo(node.broker(leader), from, deleted.id()).whenComplete((known, failure) -> {
+            if (failure == null && known) {
+                var unusedTimer = from.loop()
+                        .schedule(() -> pollLeader(from, deleted, done), DELETION_POLL_MS, TimeUnit.MILLISECONDS);
+            } else {
+                done.complete(failure == null);
+            }
+        });
+    }
+
+    /** Runs the action again if its topic was deleted, because another node may already have re-created the stream. */
     private CompletableFuture<StreamResult> withStream(
             Sender from, String name, Function<TopicImage, CompletableFuture<StreamResult>> action) {
-        return find(from, name)
-                .thenCompose(topic -> topic.isPresent()
-                        ? action.apply(topic.get())
-                        : CompletableFuture.completedFuture(StreamResult.NOT_FOUND));
+        return find(from, name).thenCompose(topic -> run(action, topic)
+                .thenCompose(result -> topic.isPresent() && result.topic() == null
+                        ? findLatest(from, name)
+                                .thenCompose(latest -> run(action, latest.filter(other -> !other.id()
+                                        .equals(topic.get().id()))))
+                        : CompletableFuture.completedFuture(result)));
+    }
+
+    private static CompletableFuture<StreamResult> run(
+            Function<TopicImage, CompletableFuture<StreamResult>> action, Optional<TopicImage> topic) {
+        return topic.isPresent()
+                ? action.apply(topic.get())
+                : CompletableFuture.completedFuture(StreamResult.NOT_FOUND);
     }
 
     private CompletableFuture<StreamResult> send(

@@ -7,14 +7,12 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
-import io.braid.log.table.PartitionState;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.StreamState;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,13 +55,7 @@ public final class MovedBatches {
 
     /** Returns the state that a copy cannot derive if the partition has deleted batches. Blocks. */
     public static StreamState streamState(TableSnapshot tables, CopyKey key) {
-        try {
-            PartitionState state = tables.find(
-                    key.topicId().getMostSignificantBits(), key.topicId().getLeastSignificantBits(), key.storedAs());
-            return state == null ? StreamState.NONE : state.stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return tables.stream(key.topicId(), key.storedAs());
     }
 
     /** Returns a snapshot of a shard's tables, or fails if its log is not open. */

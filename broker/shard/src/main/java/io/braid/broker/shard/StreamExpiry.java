@@ -130,15 +130,18 @@ public final class StreamExpiry implements Component {
     /** Returns a query for each stream that has expired, or whose time to live has not started. */
     private List<PartitionAppend> dueQueries(ClusterImage image, int shardId, List<TopicImage> topics)
             throws IOException {
+        // Without an open log, every stream is queried.
         TableSnapshot tables = runtime.orTimeout(MovedBatches.tables(shards, shardId), TIMEOUT_MS)
+                .exceptionally(failure -> null)
                 .join();
         List<PartitionAppend> queries = new ArrayList<>();
-        try (TableReader reader = tables.reader()) {
+        try (TableReader reader = tables == null ? null : tables.reader()) {
             for (TopicImage topic : topics) {
-                PartitionState partition = reader.find(topic.idMsb(), topic.idLsb(), topic.storedAs(0));
+                PartitionState partition =
+                        reader == null ? null : reader.find(topic.idMsb(), topic.idLsb(), topic.storedAs(0));
                 StreamState state = partition == null ? StreamState.NONE : partition.stream();
                 StreamCheck check = StreamCheck.of(StreamChange.QUERY, image, topic, runtime::wallMs);
-                if (check.isExpired(state) || check.renews(state)) {
+                if (reader == null || check.isExpired(state) || check.renews(state)) {
                     queries.add(new PartitionAppend(topic.id(), topic.storedAs(0), PartitionAppend.noBatch(), 1, -1)
                             .checkedBy(check)
                             .fencedBy(MetadataFence.of(image, shardId, metadata::image)));

@@ -7,6 +7,7 @@ import io.braid.log.erase.BatchEraser;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionState;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
@@ -99,16 +100,14 @@ final class PartitionRestore {
 
     /** Returns the batches after the target's position: at least one, unless only its offsets have to move. */
     Chunk next(int maxBytes) throws IOException {
-        long start = source.logStartOffset();
-        if (position.endOffset() < start && !source.stream().isNone()) {
-            ByteBuffer carrier = source.stream().carriedBelow(start);
-            return new Chunk(target.id(), partition, position.endOffset(), start, 0, leaderEpoch, carrier);
-        }
         long from = Math.max(position.endOffset(), source.logStartOffset());
         boolean hasRecords = from < source.nextOffset();
         ByteBuffer batches = hasRecords
                 ? read(from, maxBytes)
                 : from < endOffset() ? markers.get((int) (from - source.nextOffset())) : ByteBuffer.allocate(0);
+        if (position.endOffset() < from && !source.stream().isNone()) {
+            batches = StreamState.join(source.stream().carriedBelow(from), batches);
+        }
         return new Chunk(
                 target.id(),
                 partition,

@@ -6,6 +6,7 @@ import io.braid.broker.shard.replica.CopiedBatches;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
 import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -89,6 +90,9 @@ public final class PartitionFetcher {
 
     /** The source's log start offset if it is beyond the copy, which then continues there; otherwise 0. */
     private long skipOffset;
+
+    /** The batch with a stream's state that the source last sent with its log start offset, or null. */
+    private byte[] streamState;
     /** Whether the next fetch starts at the last batch, to compare it. */
     private boolean comparing;
     /**
@@ -391,7 +395,7 @@ public final class PartitionFetcher {
         last = summary.last();
         unverified = false;
         doubts = 0;
-        return append(change(batches), nowMs);
+        return append(change(withStreamState(batches)), nowMs);
     }
 
     /**
@@ -414,7 +418,7 @@ public final class PartitionFetcher {
         }
         if (gapAtEnd || (skipOffset > 0 && skipOffset == sourceEnd)) {
             last = LastBatch.NONE;
-            return append(change(CopiedBatches.none(endOffset)).skipTo(sourceEnd), asOfMs);
+            return append(change(withStreamState(CopiedBatches.none(endOffset))).skipTo(sourceEnd), asOfMs);
         }
         observe(asOfMs);
         if (clock.appendsInFlight() > 0 || skipOffset > 0) {
@@ -456,6 +460,10 @@ public final class PartitionFetcher {
         return Optional.empty();
     }
 
+    void onStreamState(byte[] batch) {
+        streamState = batch;
+    }
+
     /** Reports the result of an append. */
     public void onAppended(PartitionCopy copy, long nowMs) {
         CopyRejection rejection = copy.error() == Errors.NONE ? copy.rejection().orElse(null) : null;
@@ -478,6 +486,21 @@ public final class PartitionFetcher {
         if (step == Step.APPEND && clock.appendsInFlight() == 0) {
             step = Step.POSITION;
         }
+    }
+
+    /** Precedes the first batches after skipped offsets with the state that the skipped batches left. */
+    private CopiedBatches withStreamState(CopiedBatches batches) {
+        byte[] carrier = streamState;
+        streamState = null;
+        if (carrier == null
+                || skipOffset == 0
+                || CopiedBatches.of(ByteBuffer.wrap(carrier), endOffset).endOffset() != skipOffset) {
+            return batches;
+        }
+        ByteBuffer first = ByteBuffer.wrap(carrier);
+        BatchHeader.setLeaderEpoch(first, 0, -1); // The source has no such batch to compare.
+        CopiedBatches joined = CopiedBatches.of(StreamState.join(first, batches.bytes()), endOffset);
+        return joined.defect().isPresent() ? batches : joined;
     }
 
     private PartitionCopy change(CopiedBatches batches) {

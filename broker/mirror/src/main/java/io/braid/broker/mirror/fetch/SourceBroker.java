@@ -4,6 +4,7 @@ import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.protocol.network.LeasedResponse;
+import io.braid.protocol.stream.StreamStateTag;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -238,6 +239,9 @@ final class SourceBroker {
                             .setCurrentLeaderEpoch(partition.leaderEpoch)
                             .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP));
         }
+        if (mode != FetchMode.KAFKA) {
+            topics.values().forEach(topic -> topic.partitions().forEach(one -> StreamStateTag.add(one, new byte[0])));
+        }
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setTimeoutMs(10_000)
@@ -251,6 +255,7 @@ final class SourceBroker {
                 for (var found : topic.partitions()) {
                     TopicPartition name = new TopicPartition(topic.name(), found.partitionIndex());
                     if (found.errorCode() == 0 && found.offset() >= 0 && byName.containsKey(name)) {
+                        StreamStateTag.in(found).ifPresent(byName.get(name).core::onStreamState);
                         onLogStart(byName.remove(name), found.offset());
                     }
                 }

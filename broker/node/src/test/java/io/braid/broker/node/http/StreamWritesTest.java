@@ -70,6 +70,18 @@ class StreamWritesTest {
     }
 
     @Test
+    void everyNodeSeesACreationOrDeletionImmediately() throws Exception {
+        for (int round = 0; round < 6; round++) {
+            TestHttpClient one = nodes.get(round % 3);
+            TestHttpClient other = nodes.get((round + 1 + round / 3) % 3);
+            assertThat(one.send("PUT", "/v1/stream/reused", "[1]").status()).isEqualTo(201);
+            assertThat(other.post("/v1/stream/reused", "2").status()).isEqualTo(204);
+            assertThat(one.send("DELETE", "/v1/stream/reused", "").status()).isEqualTo(204);
+            assertThat(other.post("/v1/stream/reused", "3").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
     void streamKeepsItsSettingsAndItsOnlyPartition() throws Exception {
         nodes.get(0).send("PUT", "/v1/stream/fixed", "[1]");
         cluster.awaitLatestMetadata();
