@@ -101,6 +101,11 @@ public final class Client implements RequestSender, AutoCloseable {
                 : start.thenCompose(Supplier::get);
     }
 
+    /** Runs an action once the request has failed or has its response, or its event stream has ended. */
+    public void onClose(Runnable action) {
+        connection.onClose(action);
+    }
+
     public boolean isClosed() {
         return connection.closed();
     }

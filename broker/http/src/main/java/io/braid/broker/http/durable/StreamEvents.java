@@ -57,17 +57,22 @@ final class StreamEvents {
         this.unsent = first;
     }
 
+    /** Reserves memory before the response starts, so that an exhausted budget results in an error status. */
     static Response open(Call call, StreamSource source, ReadRequest request, Chunk first) {
-        Response response = Response.events(new StreamEvents(call, source, request, first)::start)
-                .with("cache-control", "no-cache, no-store");
+        StreamEvents events = new StreamEvents(call, source, request, first);
+        events.charge(0);
+        if (!first.closed()) {
+            events.subscription = source.subscribe(first.next());
+            call.client().onClose(events.subscription::close);
+        }
+        Response response = Response.events(events::start).with("cache-control", "no-cache, no-store");
         return source.format() == StreamFormat.BINARY ? response.with("stream-sse-data-encoding", "base64") : response;
     }
 
     /** Replaces a temporary failure with an empty response, because {@code EventSource} gives up after an error status. */
     static Response retryLater(Throwable failure) {
         Throwable cause = Errors.maybeUnwrapException(failure);
-        if (cause instanceof ApiException
-                && HttpError.of(Errors.forException(cause)).isRetriable()) {
+        if ((cause instanceof HttpError error ? error : HttpError.of(Errors.forException(cause))).isRetriable()) {
             return Response.events(EventStream::end);
         }
         throw new CompletionException(cause);
@@ -76,13 +81,7 @@ final class StreamEvents {
     private void start(EventStream opened) {
         stream = opened;
         renewAtMs = runtime.monotonicMs() + source.limitWaitMs(HEARTBEAT_MS);
-        then(stream.send(RETRY), sent -> {
-            if (!unsent.closed()) {
-                subscription = source.subscribe(unsent.next());
-                stream.onClose(subscription::close);
-            }
-            offer(unsent);
-        });
+        then(stream.send(RETRY), sent -> offer(unsent));
     }
 
     private void next() {
