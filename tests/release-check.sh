@@ -28,6 +28,7 @@ for_each_step() {
   $step upgrades tests/releases.sh
   $step peer-security tests/peer-security.sh
   $step streams tests/streams.sh
+  $step iceberg tests/iceberg.sh
   $step durable-streams without_c2 tests/durable-streams.sh 3
   $step share-consumers with_node tests/clients/share.sh
   for name in answers reports; do $step "kafka-$name" tests/judges.sh "$name"; done
