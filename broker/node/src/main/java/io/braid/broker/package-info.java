@@ -43,6 +43,7 @@
  *   braid-restore-reader
  * braid-s3-credentials        0 or 1 per S3 store         Obtaining credentials from the AWS SDK's providers
  * braid-empty-topics          0 or 1                      Deleting empty topics
+ * braid-stream-expiry         0 or 1                      Deleting expired streams
  * braid-timers                1                           Periodic tasks, such as free-space checks and retention
  * braid-descriptors           1                           Counting file descriptors for the connection limits
  * braid-resolver              One per host name that is   Name lookups

@@ -327,6 +327,7 @@ class StreamListenerTest {
                     new ResourcePattern(ResourceType.TOPIC, "chat.", PatternType.PREFIXED),
                     new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW));
             kafka.createAcls(List.of(read)).all().get();
+            assertAliceCanOnlyRead("/v1/stream/chat/acl");
             BufferedReader events = follow(Version.HTTP_2, token);
 
             kafka.deleteAcls(List.of(read.toFilter())).all().get();
@@ -335,6 +336,20 @@ class StreamListenerTest {
             assertThat(events.lines()).noneMatch(line -> line.contains("too late"));
             assertEnds(events, token, "TOPIC_AUTHORIZATION_FAILED");
         }
+    }
+
+    private void assertAliceCanOnlyRead(String stream) throws Exception {
+        assertThat(statusAs("admin", "PUT", stream, "[1]")).isEqualTo(201);
+        assertThat(statusAs("alice", "HEAD", stream, "")).isEqualTo(200);
+        assertThat(statusAs("alice", "GET", stream, "")).isEqualTo(200);
+        assertThat(statusAs("alice", "POST", stream, "2")).isEqualTo(403);
+        assertThat(statusAs("alice", "PUT", stream + "2", "")).isEqualTo(403);
+        assertThat(statusAs("alice", "DELETE", stream, "")).isEqualTo(403);
+    }
+
+    private int statusAs(String user, String method, String path, String json) throws Exception {
+        String login = Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
+        return http.send(method, path, json, "authorization", "Basic " + login).status();
     }
 
     @Test
