@@ -100,13 +100,20 @@ in_clone
 grep -qxF "mvn $work/java" "$CALLS" || fail "the build used another JDK than the launcher"
 echo "ok: the build uses the launcher's JDK"
 
-on_terminal() { # Runs a command in a shell with job control (-m) or without (+m), and prints the call of java.
-  SHELL=$BASH script -qec "set $1; '$braid' version; true" /dev/null < /dev/null > /dev/null
+on_terminal() { # COMMAND [INPUT]: runs a command on a terminal, and prints the call of java.
+  : > "$CALLS"
+  BRAID=$braid HISTFILE=/dev/null SHELL=$BASH script -qec "$1" /dev/null <<< "${2:-}" > /dev/null
   last_call
 }
-[[ $(on_terminal +m) == *terminals=012*braid.script=true* ]] || fail "a script on a terminal was not detected"
-typed=$(on_terminal -m)
-[[ $typed == *terminals=012* && $typed != *braid.script* ]] || fail "a typed command was treated as a script"
+version="\"\$BRAID\" version"
+# ssh -t and docker exec -it start the command as exec does.
+for command in "$version; true" "set -m; $version; true" "exec $version" "bash --norc -ic '$version; true'"; do
+  [[ $(on_terminal "$command") == *terminals=012*braid.script=true* ]] || fail "this script was not detected: $command"
+done
+for shell in "bash --norc" "bash --init-file /dev/null" "sh -i"; do
+  typed=$(on_terminal "$shell" "$version; exit")
+  [[ $typed == *terminals=012* && $typed != *braid.script* ]] || fail "a command typed into $shell was treated as a script"
+done
 echo "ok: only typed commands ask for confirmation"
 
 for tool in perf chaos simulate; do
