@@ -69,7 +69,7 @@ public final class ConsumeCommand extends ClientCommand {
         @Option(
                 names = "--from-time",
                 paramLabel = "TIME",
-                converter = TimeArgument.OfRead.class,
+                converter = TimeArgument.class,
                 description = "Start at the first record of each partition whose timestamp is at or after TIME.")
         private Long fromMs;
 
@@ -93,7 +93,7 @@ public final class ConsumeCommand extends ClientCommand {
     @Option(
             names = "--until-time",
             paramLabel = "TIME",
-            converter = TimeArgument.OfRead.class,
+            converter = TimeArgument.class,
             description = "Stop before the first record of each partition whose timestamp is at or after TIME. Implies"
                     + " --exit-at-end, and --from-beginning unless you choose another start.")
     private Long untilMs;

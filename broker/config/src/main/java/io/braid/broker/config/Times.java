@@ -29,9 +29,9 @@ public final class Times {
             Pattern.compile("(?i)(?:(?<day>today|yesterday) +)?(?<time>\\d\\d?:[\\d:.]+)");
     private static final Pattern AGE = Pattern.compile("(?i)-?(?<age>[\\dP][\\w. ,]*?[a-z])(?: ago)?");
 
-    /** A date and time without separators, as from {@code date +%Y%m%d%H%M}. */
+    /** A date, or a date and time, without separators, as from {@code date +%Y%m%d%H%M}. */
     private static final Pattern COMPACT_DATE =
-            Pattern.compile("20\\d\\d(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])[0-2]\\d([0-5]\\d){0,2}");
+            Pattern.compile("20\\d\\d(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])([0-2]\\d([0-5]\\d){0,2})?");
 
     private static final String EXPECTED =
             "must be a time such as 2030-01-31T08:00:00Z, or epoch seconds or milliseconds";
@@ -59,17 +59,12 @@ public final class Times {
             return ofTimeOfDay(timeOfDay, nowMs, required(localZone));
         }
         // Unlike due times, records can date from before 2001.
-        boolean early = text.matches("\\d{11,12}");
+        boolean early = text.matches("\\d{1,9}|\\d{11,12}");
         long ms = early ? Long.parseLong(text) : epochMs(text, localZone);
         if ((early || ms > nowMs) && COMPACT_DATE.matcher(text).matches()) {
             throw new IllegalArgumentException("must have separators, as in 2030-01-31T08:00:00Z");
         }
         return Math.max(0, ms);
-    }
-
-    /** Like {@link #position}, for a read. A read changes nothing, so it also accepts the small timestamps of test data. */
-    public static long readPosition(String text, long nowMs, Optional<ZoneId> localZone) {
-        return text.matches("\\d{1,7}") ? Long.parseLong(text) : position(text, nowMs, localZone);
     }
 
     /** Parses the timestamp of a new record. An integer is in milliseconds, unless it has the 10 digits of epoch seconds. */

@@ -45,8 +45,6 @@ class TimesTest {
                 "",
                 "6M",
                 "6M ago",
-                "3600",
-                "2027",
                 "20270131",
                 "2027013110",
                 "202701311000",
@@ -73,4 +71,10 @@ class TimesTest {
     void recordTimestampIsInMillisecondsUnlessItHasTenDigits(String text, long ms) {
         assertThat(Times.timestamp(text)).isEqualTo(ms);
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"1", "2000", "3600000", "86400000", "999999999", "1000000000", "31536000000"})
+void timestampOfAWriteIsAlsoAPosition(String text) {
+assertThat(Times.position(text, NOW_MS, BERLIN)).isEqualTo(Times.timestamp(text));
+}
 }

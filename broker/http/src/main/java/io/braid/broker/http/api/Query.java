@@ -95,12 +95,7 @@ public final class Query {
         throw HttpError.invalid(name + "=" + text + " is not one of " + String.join(", ", words));
     }
 
-    /** Parses the time at which a read starts. */
-    public static long readTime(String text, long nowMs) {
-        return parseTime(text, time -> Times.readPosition(time, nowMs, Optional.empty()));
-    }
-
-    /** Parses the time of an offset reset or a deletion. */
+    /** Parses the time of a read, an offset reset or a deletion. */
     public static long searchTime(String text, long nowMs) {
         return parseTime(text, time -> Times.position(time, nowMs, Optional.empty()));
     }

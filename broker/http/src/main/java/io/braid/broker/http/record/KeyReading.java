@@ -67,7 +67,7 @@ final class KeyReading {
             }
         } else if (from.startsWith(TIME)) {
             long nowMs = call.client().runtime().wallMs();
-            query = query.fromTime(Math.max(0, Query.readTime(from.substring(TIME.length()), nowMs)));
+            query = query.fromTime(Math.max(0, Query.searchTime(from.substring(TIME.length()), nowMs)));
         } else if (!from.equals("earliest")) {
             query = query.from(position(from, key));
         } else if (backward) {

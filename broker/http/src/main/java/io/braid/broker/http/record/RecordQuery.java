@@ -230,7 +230,7 @@ record RecordQuery(
             return Start.at(StartKind.LATEST, 0);
         }
         if (from.startsWith("time:")) {
-            return Start.at(StartKind.TIME, Query.readTime(from.substring("time:".length()), nowMs));
+            return Start.at(StartKind.TIME, Query.searchTime(from.substring("time:".length()), nowMs));
         }
         if (from.matches("last:[0-9]{1,4}")) {
             int records = Integer.parseInt(from.substring("last:".length()));
